@@ -84,7 +84,7 @@ FLOORS = {
     "mgmt-ui/features/messages": [["."], ["inbox"], ["replay", "search", "watch"], ["browse"]],
     "mgmt-ui/rabbitmq": [["prometheus", "resources"]],
     "mgmt-ui/http": [["listing", "server"], ["routing"], ["access"]],
-    "mgmt-ui/views": [["cluster", "directory"], ["services"], ["stats"]],
+    "mgmt-ui/views": [["cluster", "directory", "health"], ["services"], ["stats"]],
     "mgmt-ui/base": [["assets", "body", "events"], ["http", "work"]],
     "mgmt-ui/cli": [
         ["."],

@@ -3,6 +3,7 @@
 #include "mgmt-ui/features/alerts/reporter.h"
 #include "mgmt-ui/features/alerts/route_list.h"
 #include "mgmt-ui/http/routing/forwarding.h"
+#include "mgmt-ui/views/health/alert_views.h"
 
 namespace coney::management {
 
@@ -22,17 +23,16 @@ Answer no_such_alert_target() {
 }
 
 json::object alert_target_row(const alerts::Target& target, findings::Row reporter) {
-  const findings::Row delivery = reporter["deliveries"][target.name];
+  auto delivery =
+      read_fields<AlertDeliveryView>(reporter[AlertDeliveryView::kByTarget][target.name]);
+  if (delivery.succeeded_at == 0) delivery.succeeded_at.reset();
+  if (!target.fault.empty()) delivery.error = target.fault;
+  const char* state = !target.fault.empty()           ? AlertTargetView::kInvalid
+                      : !reporter["reports"].is(true) ? "starting"
+                      : delivery.failures != 0        ? "failing"
+                                                      : "ready";
   json::object row = alerts::target_row(target);
-  for (const char* field : {"waiting", "failures", "succeeded_at"})
-    row[field] = static_cast<std::int64_t>(delivery[field].number());
-  if (row["succeeded_at"] == 0) row["succeeded_at"] = nullptr;
-  row["error"] = target.fault.empty() ? delivery["error"].text() : target.fault;
-  row["state"] = !target.fault.empty()           ? "invalid"
-                 : !reporter["reports"].is(true) ? "starting"
-                 : row.at("failures") != 0       ? "failing"
-                                                 : "ready";
-  row["node"] = reporter["node"].text();
+  put_fields(AlertTargetView{target.name, delivery, state, reporter["node"].text()}, row);
   return row;
 }
 

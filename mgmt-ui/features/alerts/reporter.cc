@@ -3,6 +3,7 @@
 #include "broker/base/steady_time.h"
 #include "broker/topology/cluster_name.h"
 #include "mgmt-ui/features/alerts/payload.h"
+#include "mgmt-ui/views/health/alert_views.h"
 
 namespace coney::management::alerts {
 
@@ -37,7 +38,7 @@ json::object Reporter::state(bool with_incidents) const {
                      {"started_at", choice_.started_at()},
                      {"reports", term() != nullptr}};
   if (!term()) return state;
-  state["deliveries"] = term_->deliveries();
+  state[AlertDeliveryView::kByTarget] = term_->deliveries();
   if (!with_incidents) return state;
   json::array& open = state["open"].emplace_array();
   for (const Incident* incident : term_->incidents().open())

@@ -7,6 +7,7 @@
 #include "broker/topology/cluster_name.h"
 #include "mgmt-ui/features/alerts/journal.h"
 #include "mgmt-ui/features/alerts/payload.h"
+#include "mgmt-ui/views/health/alert_views.h"
 
 namespace coney::management::alerts {
 
@@ -142,10 +143,10 @@ void ReporterTerm::store_changes() {
 json::object ReporterTerm::deliveries() const {
   json::object all;
   for (const auto& [name, delivery] : deliveries_) {
-    all[name] = {{"waiting", incidents_.count_due(name)},
-                 {"failures", delivery->outbox.failures()},
-                 {"error", delivery->outbox.error()},
-                 {"succeeded_at", delivery->succeeded_at}};
+    all[name] = view_row(AlertDeliveryView{.waiting = incidents_.count_due(name),
+                                           .failures = delivery->outbox.failures(),
+                                           .succeeded_at = delivery->succeeded_at,
+                                           .error = delivery->outbox.error()});
   }
   return all;
 }

@@ -8,6 +8,7 @@
 #include "mgmt-ui/http/listing/listing.h"
 #include "mgmt-ui/http/routing/forwarding.h"
 #include "mgmt-ui/views/cluster/cluster_copies.h"
+#include "mgmt-ui/views/health/node_views.h"
 
 // GET /api/coney/storage: what the disk is used for, what keeps it from being given back, and what
 // was found damaged since the start.
@@ -26,26 +27,6 @@ json::object segments(const SpaceView& of) {
   return {{"durable", stream(of.durable)},
           {"spill", stream(of.spill)},
           {"files_not_synced", of.given_up}};
-}
-
-json::object log_of(const LogStatus& of) {
-  json::array waiting;
-  for (const LogShard shard : of.waiting_for) waiting.push_back(std::uint64_t{shard});
-  return {{"files", of.files},
-          {"bytes", of.bytes},
-          {"pending_bytes", of.pending_bytes},
-          {"written_bytes", of.written_bytes},
-          {"syncs", of.syncs},
-          {"failing", of.failing},
-          {"error", of.error},
-          {"waits_for_shards", std::move(waiting)},
-          {"held_by_transaction", of.held_by_transaction}};
-}
-
-json::object damage(const DamageCounts& of) {
-  return {{"log_blocks", of.log_blocks}, {"log_records", of.log_records},
-          {"chunks", of.chunks},         {"chunk_bytes", of.chunk_bytes},
-          {"messages", of.messages},     {"incomplete_files", of.incomplete_files}};
 }
 
 // Those that have most, with their names; what was deleted meanwhile is left out.
@@ -73,9 +54,9 @@ json::array queues(const Catalog& catalog, const std::vector<QueueSpace>& spaces
 
 Reply show_storage(Call& call) {
   const StorageSpace space = call.services.storage_space();
-  return json_answer(json::object{{"log", log_of(space.log)},
+  return json_answer(json::object{{"log", view_row(LogStatusView{space.log})},
                                   {"segments", segments(space.segments)},
-                                  {"damage", damage(space.damage)},
+                                  {"damage", view_row(DamageView{space.damage})},
                                   {"queues", queues(call.directory.catalog(), space.queues)}});
 }
 
@@ -83,9 +64,7 @@ Reply show_storage(Call& call) {
 Reply list_health(Call& call) {
   const StorageSpace space = call.services.storage_space();
   std::vector<json::object> rows = rows_in(call.others);
-  rows.push_back({{"node", call.config().node_name},
-                  {"log", log_of(space.log)},
-                  {"damage", damage(space.damage)}});
+  rows.push_back(view_row(StorageHealthView{call.config().node_name, {space.log}, {space.damage}}));
   if (call.request.parameter("replicas") == "true") {
     const json::object report = ClusterCopies(call.services, call.catalog()).own_report();
     rows.back().insert(report.begin(), report.end());

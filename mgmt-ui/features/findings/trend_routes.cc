@@ -5,6 +5,7 @@
 #include "mgmt-ui/features/findings/route_list.h"
 #include "mgmt-ui/features/history/stored_history.h"
 #include "mgmt-ui/http/routing/forwarding.h"
+#include "mgmt-ui/views/health/queue_views.h"
 
 namespace coney::management {
 
@@ -42,24 +43,21 @@ TrendSubjects trend_subjects(const Call& call) {
 // A node that was down has missed a part, so the longest trend of any node counts.
 Answer merged_trends(const Call& call, std::map<StoredHistory::Subject, Trend> trends) {
   for (const auto& [node, answer] : call.others) {
-    for (const findings::Row& row : findings::Row(answer).items()) {
-      Trend& trend = trends[{row["kind"].text() == "queue" ? SeriesKind::kQueue : SeriesKind::kNode,
-                             row["vhost"].text(), row["name"].text()}];
-      trend.had_consumers |= row["had_consumers"].is(true);
-      if (row["seconds"].number() <= static_cast<double>(trend.seconds)) continue;
-      trend.seconds = static_cast<history::Time>(row["seconds"].number());
-      trend.change = static_cast<std::uint64_t>(row["change"].number());
+    for (const TrendView& row : read_fields<std::vector<TrendView>>(findings::Row(answer))) {
+      Trend& trend = trends[{row.kind == TrendView::kQueue ? SeriesKind::kQueue : SeriesKind::kNode,
+                             row.vhost, row.name}];
+      trend.had_consumers |= row.had_consumers;
+      if (row.seconds <= trend.seconds) continue;
+      trend.seconds = row.seconds;
+      trend.change = row.change;
     }
   }
   json::array rows;
   for (const auto& [subject, trend] : trends) {
     if (trend.change == 0 && !trend.had_consumers) continue;
-    rows.push_back(json::object{{"kind", subject.kind == SeriesKind::kQueue ? "queue" : "disk"},
-                                {"vhost", subject.vhost},
-                                {"name", json_text(subject.name)},
-                                {"change", trend.change},
-                                {"seconds", trend.seconds},
-                                {"had_consumers", trend.had_consumers}});
+    const char* kind = subject.kind == SeriesKind::kQueue ? TrendView::kQueue : TrendView::kDisk;
+    rows.push_back(view_row(TrendView{kind, subject.vhost, json_text(subject.name), trend.change,
+                                      trend.seconds, trend.had_consumers}));
   }
   return json_answer(rows);
 }

@@ -1,9 +1,9 @@
 #pragma once
-// So many queues, and the first of them: {"count": 30, "first": [{"vhost", "name", "type"}, ...]}
+// Collects the queues of an AffectedView.
 
-#include <boost/json.hpp>
 #include <vector>
 
+#include "mgmt-ui/views/health/queue_views.h"
 #include "persistence/definitions/records.h"
 
 namespace coney::management {
@@ -12,7 +12,7 @@ class AffectedQueues {
  public:
   // The record is still there when take() is called.
   void add(const QueueRecord& queue) { queues_.push_back(&queue); }
-  boost::json::object take();
+  AffectedView take();
 
  private:
   std::vector<const QueueRecord*> queues_;

@@ -3,6 +3,7 @@
 #include "mgmt-ui/features/operations/route_list.h"
 #include "mgmt-ui/http/listing/listing.h"
 #include "mgmt-ui/http/routing/forwarding.h"
+#include "mgmt-ui/views/health/node_views.h"
 #include "mgmt-ui/views/stats/statistics.h"
 
 // GET /api/coney/alarms: what blocks publishers now, for every user. Monitoring systems ask
@@ -18,14 +19,11 @@ namespace {
 Answer all_alarms(const Call& call, std::vector<json::object> raised) {
   const AlarmState alarms = call.services.alarms();
   const ResourceStatus& resources = call.services.statistics().node().last().resources;
-  const auto add = [&](std::string_view resource, std::uint64_t amount, std::uint64_t limit) {
-    raised.push_back({{"name", resource},
-                      {"node", call.config().node_name},
-                      {resource == "memory" ? "used" : "free", amount},
-                      {"limit", limit}});
+  const auto add = [&](const char* resource, std::uint64_t amount, std::uint64_t limit) {
+    raised.push_back(view_row(AlarmView{resource, call.config().node_name, amount, limit}));
   };
-  if (alarms.memory) add("memory", resources.memory_used, resources.memory_limit);
-  if (alarms.disk) add("disk", resources.disk_free, resources.disk_free_limit);
+  if (alarms.memory) add(AlarmView::kMemory, resources.memory_used, resources.memory_limit);
+  if (alarms.disk) add(AlarmView::kDisk, resources.disk_free, resources.disk_free_limit);
   return list(call.request, std::move(raised));
 }
 

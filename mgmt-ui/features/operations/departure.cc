@@ -74,12 +74,12 @@ Answer departure_of(Call& call, const ClusterCopies& copies) {
         return node_name_of(call, each.second->id) == call.name("node");
       });
   return json_answer(json::object{{"node", call.name("node")},
-                                  {"without_majority", departure.without_majority.take()},
-                                  {"other_leader", departure.other_leader.take()},
+                                  {"without_majority", view_row(departure.without_majority.take())},
+                                  {"other_leader", view_row(departure.other_leader.take())},
                                   {"handovers", departure.handovers},
                                   {"leaders", departure.leaders},
-                                  {"away", departure.away.take()},
-                                  {"gone", departure.gone.take()},
+                                  {"away", view_row(departure.away.take())},
+                                  {"gone", view_row(departure.gone.take())},
                                   {"connections", connections}});
 }
 

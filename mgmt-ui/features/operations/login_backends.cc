@@ -6,6 +6,7 @@
 #include "mgmt-ui/http/listing/listing.h"
 #include "mgmt-ui/http/routing/forwarding.h"
 #include "mgmt-ui/rabbitmq/resources/json_parts.h"
+#include "mgmt-ui/views/health/node_views.h"
 
 // The login backends for operators: how they are, and why they accept or refuse a user.
 
@@ -21,16 +22,20 @@ std::int64_t milliseconds_of(std::chrono::system_clock::time_point time) {
 
 json::object health_row(const Call& call, const BackendHealth& health) {
   const double requests = static_cast<double>(std::max<std::uint64_t>(health.requests, 1));
-  json::object row{
-      {"name", to_string(health.backend)}, {"node", call.config().node_name},
-      {"allowed", health.outcomes[0]},     {"denied", health.outcomes[1]},
-      {"failed", health.outcomes[2]},      {"cache_hits", health.cache_hits},
-      {"waiting", health.waiting},         {"average_ms", health.seconds * 1000 / requests}};
-  if (health.failing_since) row["failing_since"] = milliseconds_of(*health.failing_since);
-  if (health.last_error.empty()) return row;
-  row["last_error"] = json_text(health.last_error);
-  row["failed_at"] = milliseconds_of(health.failed_at);
-  return row;
+  LoginBackendView view{.name = std::string(to_string(health.backend)),
+                        .node = call.config().node_name,
+                        .allowed = health.outcomes[0],
+                        .denied = health.outcomes[1],
+                        .failed = health.outcomes[2],
+                        .cache_hits = health.cache_hits,
+                        .waiting = health.waiting,
+                        .average_ms = health.seconds * 1000 / requests};
+  if (health.failing_since) view.failing_since = milliseconds_of(*health.failing_since);
+  if (!health.last_error.empty()) {
+    view.last_error = json_text(health.last_error);
+    view.failed_at = milliseconds_of(health.failed_at);
+  }
+  return view_row(view);
 }
 
 Reply list_backends(Call& call) {

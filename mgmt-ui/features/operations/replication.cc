@@ -1,4 +1,5 @@
-#include <boost/json.hpp>
+#include "mgmt-ui/features/operations/replication.h"
+
 #include <map>
 
 #include "broker/topology/queue_members.h"
@@ -8,11 +9,7 @@
 #include "mgmt-ui/views/cluster/cluster_copies.h"
 #include "mgmt-ui/views/stats/statistics.h"
 
-// Replicated queues that have fewer members than they should, and the nodes that these miss.
-
 namespace coney::management {
-
-namespace json = boost::json;
 
 namespace {
 
@@ -55,6 +52,12 @@ bool has_lost_majority_lately(const Call& call, const CatalogQueue& queue) {
 }
 
 Reply show_replication(Call& call) {
+  return json_answer(view_row(replication_view(call)));
+}
+
+}  // namespace
+
+ReplicationView replication_view(const Call& call) {
   AffectedQueues without_majority, majority_lost, too_few_replicas;
   LaggingNodes lagging;
   for (const auto& [vhost_name, vhost] : call.catalog().vhosts()) {
@@ -71,20 +74,17 @@ Reply show_replication(Call& call) {
       }
     }
   }
-  json::array nodes;
+  ReplicationView view{.without_majority = without_majority.take(),
+                       .majority_lost = majority_lost.take(),
+                       .too_few_replicas = too_few_replicas.take()};
   for (auto& [number, node] : lagging) {
-    nodes.push_back(json::object{{"name", call.catalog().node_name(number)},
-                                 {"being_drained", call.catalog().nodes().at(number)->drained},
-                                 {"down", node.down.take()},
-                                 {"behind", node.behind.take()}});
+    view.lagging_nodes.push_back({.name = std::string(call.catalog().node_name(number)),
+                                  .being_drained = call.catalog().nodes().at(number)->drained,
+                                  .down = node.down.take(),
+                                  .behind = node.behind.take()});
   }
-  return json_answer(json::object{{"without_majority", without_majority.take()},
-                                  {"majority_lost", majority_lost.take()},
-                                  {"too_few_replicas", too_few_replicas.take()},
-                                  {"lagging_nodes", std::move(nodes)}});
+  return view;
 }
-
-}  // namespace
 
 void add_replication(RouteTable& table) {
   table.add("/api/coney/replication", {get(Need::kMonitoring, show_replication)});

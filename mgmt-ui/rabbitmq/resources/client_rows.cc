@@ -117,10 +117,28 @@ bool sees(const Call& call, const ConnectionFacts& connection) {
   return call.caller.is_monitoring() || call.caller.name == connection.user;
 }
 
-void put_client_name(const ConnectionFacts& connection, json::object& to) {
+std::vector<std::string> blocked_connection_names(const Call& call, std::size_t most) {
+  std::vector<std::string> names;
+  if (without_statistics(call)) return names;
+  for (const auto& [name, connection] : tables(call).connections()) {
+    if (names.size() == most) break;
+    const ConnectionFacts& facts = *connection->facts;
+    if (connection->last.state == ConnectionState::kBlocked && sees(call, facts))
+      names.push_back(client_name_view(facts).user_provided_name.value_or(facts.name));
+  }
+  return names;
+}
+
+ClientNameView client_name_view(const ConnectionFacts& connection) {
+  ClientNameView view;
   const std::string_view name = client_name(connection);
-  if (!name.empty()) to["user_provided_name"] = json_text(name);
-  if (is_amqp10(connection)) to["container_id"] = json_text(connection.container_id);
+  if (!name.empty()) view.user_provided_name = json_text(name);
+  if (is_amqp10(connection)) view.container_id = json_text(connection.container_id);
+  return view;
+}
+
+void put_client_name(const ConnectionFacts& connection, json::object& to) {
+  put_fields(client_name_view(connection), to);
 }
 
 json::object connection_details(const ConnectionStats& connection) {
@@ -282,18 +300,16 @@ json::object consumer_row(const Call& call, const ConsumerStats& consumer) {
   return row;
 }
 
-void put_link_consumers(const Call& call, QueueId queue, json::object& to) {
-  if (!tables(call).has_seen_amqp10()) return;
-  std::size_t links = 0, without_credit = 0;
+LinkConsumersView link_consumers_of(const Call& call, QueueId queue) {
+  LinkConsumersView links;
+  if (!tables(call).has_seen_amqp10()) return links;
   for (const ConsumerStats& consumer : tables(call).consumers_of(queue)) {
     if (!is_amqp10(*consumer.connection->facts)) continue;
-    ++links;
+    ++links.count;
     const LinkState* link = tables(call).find_link(consumer.key);
-    if (link && (link->credit == 0 || has_closed_window(call, consumer))) ++without_credit;
+    if (link && (link->credit == 0 || has_closed_window(call, consumer))) ++links.without_credit;
   }
-  if (links == 0) return;
-  to["link_consumers"] = links;
-  to["link_consumers_without_credit"] = without_credit;
+  return links;
 }
 
 }  // namespace coney::management

@@ -3,6 +3,7 @@
 #include <openssl/crypto.h>
 
 #include "broker/model/exchange/exchange_type.h"
+#include "mgmt-ui/views/health/node_views.h"
 #include "mgmt-ui/views/services/listener_names.h"
 
 namespace coney::management {
@@ -86,17 +87,15 @@ json::array auth_mechanisms(const Config& config) {
 json::array listeners(const Call& call) {
   json::array all;
   for (const ActiveListener& each : call.services.listeners()) {
-    json::object row{{"node", call.config().node_name},
-                     {"protocol", each.protocol},
-                     {"ip_address", each.address},
-                     {"port", each.port},
-                     {"socket_opts", socket_options(call.config(), each)},
-                     {"tls", is_tls_listener(each.protocol)}};
+    ListenerView view{call.config().node_name, each.protocol, each.address, each.port};
     if (each.certificate_expiry) {
       const auto since = each.certificate_expiry->time_since_epoch();
-      row["certificate_expires_at"] =
+      view.certificate_expires_at =
           std::chrono::duration_cast<std::chrono::milliseconds>(since).count();
     }
+    json::object row = view_row(view);
+    row["socket_opts"] = socket_options(call.config(), each);
+    row["tls"] = is_tls_listener(each.protocol);
     all.push_back(std::move(row));
   }
   return all;

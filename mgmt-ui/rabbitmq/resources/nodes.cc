@@ -13,6 +13,7 @@
 #include "mgmt-ui/rabbitmq/resources/object_statistics.h"
 #include "mgmt-ui/rabbitmq/resources/resources.h"
 #include "mgmt-ui/rabbitmq/resources/surveyed.h"
+#include "mgmt-ui/views/health/node_views.h"
 #include "mgmt-ui/views/stats/message_stats.h"
 #include "mgmt-ui/views/stats/statistics.h"
 
@@ -38,13 +39,14 @@ void put_facts(const Call& call, json::object& to) {
   json::array log_files;
   if (!config.log.file.empty()) log_files.push_back(json::string(config.log.file));
   if (config.log.console) log_files.push_back("<stdout>");
-  to["name"] = config.node_name;
-  to["running"] = true;
+  put_fields(
+      NodeProcessView{
+          .name = config.node_name, .running = true, .os_pid = std::to_string(::getpid())},
+      to);
   to["type"] = "disc";
   to["being_drained"] = !call.services.lets_clients_in();
   to["partitions"] = json::array();
   to["cluster_links"] = json::array();
-  to["os_pid"] = std::to_string(::getpid());
   to["rates_mode"] = "basic";
   to["net_ticktime"] = call.config().cluster.net_ticktime.count();
   to["mem_calculation_strategy"] = "rss";
@@ -68,16 +70,21 @@ void put_facts(const Call& call, json::object& to) {
 }
 
 void put_limits(const Call& call, json::object& to) {
-  const NodeSample& node = statistics(call).node().last();
-  to["fd_total"] = node.fd_total;
+  const NodeStats& stats = statistics(call).node();
+  const NodeSample& node = stats.last();
+  const NodeUsageView usage{.fd_used = stats.value(NodeStats::kFdUsed),
+                            .fd_total = node.fd_total,
+                            .mem_used = stats.value(NodeStats::kMemUsed),
+                            .mem_limit = node.resources.memory_limit,
+                            .disk_free = stats.value(NodeStats::kDiskFree),
+                            .disk_free_limit = node.resources.disk_free_limit,
+                            .mem_alarm = call.services.alarms().memory,
+                            .disk_free_alarm = call.services.alarms().disk,
+                            .system_time = call.services.wall_milliseconds()};
+  put_fields(usage, to);
   to["sockets_total"] = node.fd_total;
   to["proc_total"] = kMostThreads;
-  to["mem_limit"] = node.resources.memory_limit;
-  to["mem_alarm"] = call.services.alarms().memory;
-  to["disk_free_limit"] = node.resources.disk_free_limit;
-  to["disk_free_alarm"] = call.services.alarms().disk;
   to["uptime"] = statistics(call).uptime();
-  to["system_time"] = call.services.wall_milliseconds();
   to["run_queue"] = node.run_queue;
 }
 
@@ -248,11 +255,12 @@ std::optional<json::object> other_node_row(const Call& call, std::string_view na
   const auto node =
       std::ranges::find_if(nodes, [name](const auto& each) { return each.second->name == name; });
   if (node == nodes.end()) return std::nullopt;
-  return json::object{{"name", node->second->name},
-                      {"type", "disc"},
-                      {"running", call.services.is_connected(node->first)},
-                      {"being_drained", node->second->drained},
-                      {"cluster_links", json::array()}};
+  json::object row = view_row(NodeProcessView{.name = node->second->name,
+                                              .running = call.services.is_connected(node->first)});
+  row["type"] = "disc";
+  row["being_drained"] = node->second->drained;
+  row["cluster_links"] = json::array();
+  return row;
 }
 
 // Each node is asked for its whole row: this one sorts and chooses.

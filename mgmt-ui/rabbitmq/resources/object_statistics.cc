@@ -5,6 +5,7 @@
 #include <ctime>
 
 #include "broker/model/dead_letter/death.h"
+#include "broker/model/policy/explanation.h"
 #include "mgmt-ui/rabbitmq/resources/client_rows.h"
 #include "mgmt-ui/rabbitmq/resources/rows.h"
 #include "mgmt-ui/rabbitmq/resources/traffic_rows.h"
@@ -29,6 +30,11 @@ const QueueStats& stats_of(const Call& call, const CatalogQueue& queue) {
   static const QueueStats kNothing;
   const QueueStats* found = call.services.statistics().tables().find(queue.id);
   return found ? *found : kNothing;
+}
+
+bool lacks_statistics(const Call& call, const CatalogQueue& queue) {
+  const Statistics& known = call.services.statistics();
+  return call.is_current ? known.is_restoring(queue.id) : known.is_new(queue.id);
 }
 
 CountSource source_of(const QueueStats& stats, const History* const& history) {
@@ -233,14 +239,15 @@ void put_queue_statistics(const Call& call, const CatalogQueue& queue, const Col
     put_consumers(call, queue, to);
   }
   if (in_full) to["garbage_collection"] = no_garbage_collection();
-  const bool is_unknown =
-      call.is_current ? statistics.is_restoring(queue.id) : statistics.is_new(queue.id);
-  if (is_unknown) return;
+  if (lacks_statistics(call, queue)) return;
   const QueueStats& stats = stats_of(call, queue);
   const QueueType type = queue.settings->type;
   put_no_reductions(to);
   to["consumers"] = stats.gauges.consumers;
-  if (stats.gauges.consumers != 0) put_link_consumers(call, queue.id, to);
+  if (stats.gauges.consumers != 0) {
+    if (const auto links = link_consumers_of(call, queue.id); links.count != 0)
+      put_fields(links, to);
+  }
   to["memory"] = stats.gauges.memory;
   if (stats.gauges.paused) to["paused"] = true;
   if (stats.gauges.oldest_ready_at != 0) {
@@ -265,6 +272,29 @@ void put_queue_statistics(const Call& call, const CatalogQueue& queue, const Col
   if (used_at + StatsTables::kIdleAfter < statistics.now()) {
     to["idle_since"] = time_text(statistics.date_of(used_at));
   }
+}
+
+QueueHealthView queue_health_view(const Call& call, const QueueEntry& entry) {
+  const CatalogQueue& queue = *entry.queue;
+  QueueHealthView view{
+      .is_running = queue_state(call, queue) == "running",
+      .arguments = queue.record->arguments,
+      .policy = explain(*queue.record, entry.vhost->policies).effective_policy_definition};
+  if (without_statistics(call) || lacks_statistics(call, queue)) return view;
+  const QueueStats& stats = stats_of(call, queue);
+  const bool has_consumers = stats.gauges.consumers != 0;
+  view.is_paused = stats.gauges.paused;
+  if (has_consumers) view.links = link_consumers_of(call, queue.id);
+  if (queue.settings->type != QueueType::kStream)
+    view.consumer_capacity = has_consumers ? stats.consumer_capacity : 0;
+  constexpr std::size_t kDelivered[] = {kDeliver, kDeliverNoAck, kGet, kGetNoAck},
+                        kAcked[] = {kAck};
+  view.delivery_rate = message_details(call).rate(stats.history.get(), kDelivered);
+  view.ack_rate = message_details(call).rate(stats.history.get(), kAcked);
+  view.dead_letters = stats.counts[kDeadLetter];
+  if (view.dead_letters != 0)
+    view.expired_dead_letters = stats.dead_letters[static_cast<std::size_t>(DeathReason::kExpired)];
+  return view;
 }
 
 void put_queue_totals(const Call& call, const CatalogQueue& queue, json::object& to) {

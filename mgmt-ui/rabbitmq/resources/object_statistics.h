@@ -7,6 +7,7 @@
 
 #include "mgmt-ui/http/listing/columns.h"
 #include "mgmt-ui/http/routing/call.h"
+#include "mgmt-ui/views/health/queue_views.h"
 #include "mgmt-ui/views/stats/details.h"
 #include "mgmt-ui/views/stats/stats_tables.h"
 
@@ -34,6 +35,8 @@ enum class QueueView : std::uint8_t { kShort, kDetailed, kAlone };
 // The columns that are wanted at least.
 void put_queue_statistics(const Call& call, const CatalogQueue& queue, const Columns& columns,
                           QueueView view, boost::json::object& to);
+// What the findings need of the queue, with the same values as in its row.
+QueueHealthView queue_health_view(const Call& call, const QueueEntry& entry);
 // With ?disable_stats=true&enable_queue_totals=true.
 void put_queue_totals(const Call& call, const CatalogQueue& queue, boost::json::object& to);
 // Of the exclusive consumer, and of the one that is active alone; null: there is none.

@@ -10,6 +10,7 @@
 #include "mgmt-ui/rabbitmq/resources/node_facts.h"
 #include "mgmt-ui/rabbitmq/resources/object_statistics.h"
 #include "mgmt-ui/rabbitmq/resources/resources.h"
+#include "mgmt-ui/views/health/node_views.h"
 #include "mgmt-ui/views/stats/message_stats.h"
 #include "mgmt-ui/views/stats/statistics.h"
 
@@ -150,7 +151,7 @@ Reply show_overview(Call& call) {
   if (call.caller.is_monitoring()) {
     row["node"] = call.config().node_name;
     if (!without_statistics(call)) {
-      row["listeners"] = joined(listeners(call), rows_in(call.others, "listeners"));
+      row[ListenerView::kList] = joined(listeners(call), rows_in(call.others, ListenerView::kList));
       row["contexts"] = joined(contexts(call, true), rows_in(call.others, "contexts"));
     }
   }
@@ -158,7 +159,8 @@ Reply show_overview(Call& call) {
 }
 
 NodeRequest listeners_request(const Call& call) {
-  return get_request(call, call.request.path, {{"columns", "listeners,contexts"}});
+  return get_request(call, call.request.path,
+                     {{"columns", std::string(ListenerView::kList) + ",contexts"}});
 }
 
 }  // namespace
