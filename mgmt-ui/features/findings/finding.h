@@ -1,11 +1,14 @@
 #pragma once
-// Something that is wrong, why, and what helps. The rules are pure, and read the API's own answers,
+// Something that is wrong, why, and what helps. The rules are pure, and read the API's own views,
 // so a user is told only of what that user may see. More rules are in of_queues.h and of_streams.h.
 
 #include <array>
 
-#include "mgmt-ui/base/body/row.h"
 #include "mgmt-ui/features/findings/words.h"
+#include "mgmt-ui/views/health/alert_views.h"
+#include "mgmt-ui/views/health/client_views.h"
+#include "mgmt-ui/views/health/node_views.h"
+#include "mgmt-ui/views/health/queue_views.h"
 
 namespace coney::management::findings {
 
@@ -68,16 +71,18 @@ struct Finding {
 };
 using Findings = std::vector<Finding>;
 
-// `trend` is a row of /api/coney/trends, and may be missing. `now` is in milliseconds since 1970.
-void check_node(Row node, Row trend, Findings& found);
+// `trend` is that of the node's disk, or empty. `now` is in milliseconds since 1970.
+void check_node(const NodeView& node, const TrendView& trend, Findings& found);
 // The nodes have read their clocks at some moments within a span of `uncertainty` milliseconds.
-void check_clocks(Row nodes, double uncertainty, Findings& found);
-void check_storage(Row health, Findings& found);
-void check_certificates(Row listeners, double now, Findings& found);
-void check_replicas(Row replication, Findings& found);
-void check_alarm(Row alarm, Row connections, Findings& found);
-void check_unroutable(Row rows, double now, Findings& found);
-void check_alert_targets(Row targets, Findings& found);
-void check_login_backends(Row backends, double now, Findings& found);
+void check_clocks(const std::vector<NodeView>& nodes, double uncertainty, Findings& found);
+void check_storage(const StorageHealthView& health, Findings& found);
+void check_certificates(const std::vector<ListenerView>& listeners, double now, Findings& found);
+void check_replicas(const ReplicationView& replication, Findings& found);
+// `blocked` has the names of the blocked connections.
+void check_alarm(const AlarmView& alarm, const std::vector<std::string>& blocked, Findings& found);
+void check_unroutable(const std::vector<UnroutableView>& rows, double now, Findings& found);
+void check_alert_targets(const std::vector<AlertTargetView>& targets, Findings& found);
+void check_login_backends(const std::vector<LoginBackendView>& backends, double now,
+                          Findings& found);
 
 }  // namespace coney::management::findings

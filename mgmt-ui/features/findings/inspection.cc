@@ -10,6 +10,10 @@
 #include "mgmt-ui/features/findings/of_streams.h"
 #include "mgmt-ui/features/findings/queue_watch.h"
 #include "mgmt-ui/features/findings/stream_watch.h"
+#include "mgmt-ui/features/findings/unroutable_routes.h"
+#include "mgmt-ui/features/operations/replication.h"
+#include "mgmt-ui/rabbitmq/resources/client_rows.h"
+#include "mgmt-ui/rabbitmq/resources/object_statistics.h"
 
 namespace coney::management::findings {
 namespace {
@@ -20,20 +24,7 @@ constexpr std::chrono::seconds kPatience{4};
 // The queues whose unacknowledged messages are read, whose rows are read, that are listed as down,
 // and that are listed for their thresholds and dead letters.
 constexpr std::size_t kMostHolders = 5, kMostSuspects = 400, kMostDown = 100, kMostWaiting = 2000;
-constexpr std::string_view kQueueColumns =
-    "columns=name,vhost,state,paused,consumer_capacity,message_stats,dead_letters,arguments,"
-    "effective_policy_definition,link_consumers,link_consumers_without_credit";
-constexpr std::pair<const char*, const char*> kSources[] = {
-    {"connections",
-     "/api/connections?page=1&page_size=100&sort=state&columns=name,state,user_provided_name"},
-    {"replication", "/api/coney/replication"},
-    {"logins", "/api/coney/login/backends"},
-    {"storage", "/api/coney/storage/health"},
-    {"backups", "/api/coney/backups"},
-    {"alert targets", "/api/coney/alert-targets"},
-    {"alarms", "/api/coney/alarms"},
-    {"unroutable", "/api/coney/unroutable?stage=reported"},
-    {"mutes", "/api/coney/mutes"}};
+constexpr std::size_t kMostBlocked = 100;  // Connections that the finding of an alarm counts.
 
 std::string path_of(const std::string& vhost, const std::string& name) {
   return percent_encode(vhost) + "/" + percent_encode(name);
@@ -41,11 +32,19 @@ std::string path_of(const std::string& vhost, const std::string& name) {
 std::string path_of(const QueueRecord& queue) {
   return path_of(queue.vhost, queue.name);
 }
-std::string path_of(Row object) {
-  return path_of(object["vhost"].text(), object["name"].text());
+
+// The query and the headers of the request for findings must not change what the views show.
+Call without_options(const Call& call) {
+  return {{.peer = call.request.peer},
+          call.caller,
+          call.directory,
+          call.services,
+          call.gate,
+          call.snapshots,
+          {}};
 }
 
-json::object finding_row(const Finding& finding, Row mute) {
+json::object finding_row(const Finding& finding, const MuteView* mute) {
   assert(std::ranges::count(kKinds, finding.kind, &Kind::name) == 1);
   json::object row{{"kind", finding.kind},
                    {"vhost", finding.vhost},
@@ -60,10 +59,7 @@ json::object finding_row(const Finding& finding, Row mute) {
   row["details"] = json::array(finding.details.begin(), finding.details.end());
   json::array& page = row["page"].emplace_array();
   for (const std::string& part : finding.page) page.emplace_back(json_text(part));
-  if (mute.exists())
-    row["muted"] = {{"until", static_cast<std::int64_t>(mute["until"].number())},
-                    {"user", mute["user"].text()},
-                    {"reason", mute["reason"].text()}};
+  if (mute) row["muted"] = {{"until", mute->until}, {"user", mute->user}, {"reason", mute->reason}};
   return row;
 }
 
@@ -75,40 +71,75 @@ class Inspection : public std::enable_shared_from_this<Inspection> {
     call_.services.run_after(kPatience, [weak = weak_from_this()] {
       if (const auto self = weak.lock()) self->finish();
     });
-    read("nodes", "/api/nodes", &Inspection::take_nodes);
-    for (const auto& [key, target] : kSources) read(key, target);
-    if (call_.caller.is_monitoring()) read("overview", "/api/overview?columns=listeners");
+    read("/api/nodes", [this](const json::value& answer) { take_nodes(Row(answer)); });
+    read_blocked();
+    if (call_.caller.is_monitoring()) replication_ = replication_view(view_call_);
+    read_into(logins_, "/api/coney/login/backends");
+    read_into(storage_, "/api/coney/storage/health");
+    read("/api/coney/backups",
+         [this](const json::value& answer) { backups_ = backup::read_status(answer); });
+    read_into(targets_, "/api/coney/alert-targets");
+    read_into(alarms_, "/api/coney/alarms");
+    read_unroutable();
+    read_into(mutes_, "/api/coney/mutes");
+    if (call_.caller.is_monitoring())
+      read_into(listeners_, fmt::format("/api/overview?columns={}", ListenerView::kList),
+                ListenerView::kList);
     read_suspects();
     read_holders();
-    read("trends", "/api/coney/trends", &Inspection::take_trends);
+    read("/api/coney/trends", [this](const json::value& answer) { take_trends(Row(answer)); });
     read_streams();
     count_answer();
   }
 
  private:
-  void read(const std::string& key, const std::string& target,
-            void (Inspection::*take)(Row) = nullptr) {
-    if (!answers_.try_emplace(key).second) return;
+  struct Suspect {
+    std::string vhost, name;
+    QueueHealthView health;
+  };
+
+  // The router checks the caller's tags and asks the other nodes. `take` gets null after a failure.
+  void read(const std::string& target, const std::function<void(const json::value&)>& take) {
     ++awaited_;
-    call_.get_other(call_, target, [self = shared_from_this(), key, take](Answer answer) {
+    call_.get_other(call_, target, [self = shared_from_this(), take](Answer answer) {
       if (!self->respond_) return;
       complete(answer);
       boost::system::error_code ignored;
-      if (answer.status == 200) self->answers_[key] = json::parse(answer.body, ignored);
       if (answer.status >= 500) self->has_all_sources_ = false;
-      if (take) (*self.*take)(self->source(key));
+      take(answer.status == 200 ? json::parse(answer.body, ignored) : json::value());
       self->count_answer();
+    });
+  }
+  // The list is the whole answer, or its `field`. REQUIRES: `views` lives as long as this object.
+  template <typename Views>
+  void read_into(Views& views, const std::string& target, std::string_view field = {}) {
+    read(target, [&views, field](const json::value& answer) {
+      views = read_fields<Views>(field.empty() ? Row(answer) : Row(answer)[field]);
     });
   }
   void count_answer() {
     if (--awaited_ == 0) finish();
   }
-  Row source(const std::string& key) { return Row(answers_[key]); }
 
-  void read_queue(const std::string& path) {
-    if (!queues_.contains(path))
-      read("queue " + path, fmt::format("/api/queues/{}?{}", path, kQueueColumns),
-           &Inspection::take_queue);
+  void read_blocked() {
+    ++awaited_;
+    call_.services.refresh_statistics([self = shared_from_this()] {
+      if (!self->respond_) return;
+      self->blocked_ = blocked_connection_names(self->view_call_, kMostBlocked);
+      self->count_answer();
+    });
+  }
+  void read_unroutable() {
+    ++awaited_;
+    view_call_.decide([this] { unroutable_ = reported_unroutable(view_call_); },
+                      [self = shared_from_this()] { self->count_answer(); });
+  }
+  void read_queue(const std::string& vhost, const std::string& name) {
+    const std::string path = path_of(vhost, name);
+    const CatalogQueue* queue = find_queue(vhost, name);
+    if (!queue || queues_.contains(path)) return;
+    const QueueEntry entry{call_.directory.find_vhost(vhost), queue};
+    queues_[path] = {vhost, name, queue_health_view(view_call_, entry)};
   }
   const CatalogQueue* find_queue(const std::string& vhost_name, const std::string& name) const {
     const Vhost* vhost = call_.directory.find_vhost(vhost_name);
@@ -130,7 +161,8 @@ class Inspection : public std::enable_shared_from_this<Inspection> {
       return std::tuple(memory->is_stuck(), memory->growing.is_due(), memory->last.ready);
     });
     suspects.resize(std::min(suspects.size(), kMostSuspects));
-    for (const QueueMemory* memory : suspects) read_queue(path_of(*memory->record));
+    for (const QueueMemory* memory : suspects)
+      read_queue(memory->record->vhost, memory->record->name);
   }
   void read_holders() {
     auto holders = memories_that([](const QueueMemory& one) { return one.holding.is_due(); });
@@ -141,8 +173,9 @@ class Inspection : public std::enable_shared_from_this<Inspection> {
     holders.resize(std::min(holders.size(), kMostHolders));
     for (const QueueMemory* memory : holders) {
       const std::string path = path_of(*memory->record);
-      read_queue(path);
-      read("unacked " + path, "/api/coney/queues/" + path + "/unacked?limit=1000");
+      read_queue(memory->record->vhost, memory->record->name);
+      read_into(unacked_[path], "/api/coney/queues/" + path + "/unacked?limit=1000",
+                UnackedView::kList);
     }
   }
   void read_streams() {
@@ -164,27 +197,23 @@ class Inspection : public std::enable_shared_from_this<Inspection> {
       found.push_back(sees_names ? std::move(finding) : without_consumer_names(std::move(finding)));
     }
   }
-  // A node that is connected and has not answered has a row without its process id.
-  void take_nodes(Row nodes) {
+  void take_nodes(Row answer) {
     nodes_took_ = steady_time() - began_at_;
-    for (const Row& node : nodes.items()) {
-      if (node["running"].is(true) && !node["os_pid"].exists()) has_all_sources_ = false;
+    nodes_ = read_fields<std::vector<NodeView>>(answer);
+    for (const NodeView& node : nodes_) {
+      if (node.process.running && !node.process.os_pid) has_all_sources_ = false;
     }
   }
-  void take_queue(Row queue) {
-    if (queue.exists()) queues_.try_emplace(path_of(queue), queue);
-  }
-  void take_trends(Row trends) {
-    for (const Row& trend : trends.items()) {
-      trends_[path_of(trend)] = trend;
-      if (trend["kind"].text() == "queue" && trend["change"].number() > 0)
-        read_queue(path_of(trend));
+  void take_trends(Row answer) {
+    for (const TrendView& trend : read_fields<std::vector<TrendView>>(answer)) {
+      trends_[path_of(trend.vhost, trend.name)] = trend;
+      if (trend.kind == TrendView::kQueue && trend.change > 0) read_queue(trend.vhost, trend.name);
     }
   }
 
   void drop_passing_outages(Findings& found) {
     if (!outages_) return;
-    if (!source("replication").exists()) return outages_->drop_undue(found);
+    if (!replication_) return outages_->drop_undue(found);
     are_outages_certain_ = outages_->drop_passing(found);
   }
   void add_down_queues(Findings& found) const {
@@ -200,7 +229,7 @@ class Inspection : public std::enable_shared_from_this<Inspection> {
   }
   void add_waiting_messages(Findings& found) {
     const auto queues = memories_that([](const QueueMemory& memory) {
-      return exceeds_threshold(memory) || has_waiting_dead_letters(memory, Row());
+      return exceeds_threshold(memory) || has_waiting_dead_letters(memory, {});
     });
     for (const QueueMemory* memory : std::span(queues).first(std::min(queues.size(), kMostWaiting)))
       check_waiting_messages(*memory, trends_[path_of(*memory->record)], found);
@@ -208,14 +237,14 @@ class Inspection : public std::enable_shared_from_this<Inspection> {
       found.push_back(of_unlisted_queues(queues.size() - kMostWaiting));
   }
   void add_findings_of_suspects(Findings& found) {
-    for (const auto& [path, row] : queues_) {
-      const CatalogQueue* queue = find_queue(row["vhost"].text(), row["name"].text());
+    for (const auto& [path, suspect] : queues_) {
+      const CatalogQueue* queue = find_queue(suspect.vhost, suspect.name);
       const QueueMemory* memory = queue && watch_ ? watch_->find(*queue) : nullptr;
       if (!memory) continue;
-      const std::vector<Row> held = source("unacked " + path)["messages"].items();
-      const auto oldest =
-          std::ranges::max_element(held, {}, [](Row one) { return one["age"].number(); });
-      check_queue(*memory, row, trends_[path], oldest == held.end() ? Row() : *oldest, found);
+      const std::vector<UnackedView>& held = unacked_[path];
+      std::optional<UnackedView> oldest;
+      if (!held.empty()) oldest = *std::ranges::max_element(held, {}, &UnackedView::age);
+      check_queue(*memory, suspect.health, trends_[path], oldest, found);
     }
   }
   std::size_t visible_queues() const {
@@ -233,17 +262,17 @@ class Inspection : public std::enable_shared_from_this<Inspection> {
   Findings apply_rules() {
     const auto now = static_cast<double>(call_.services.wall_milliseconds());
     Findings found;
-    for (const Row& alarm : source("alarms").items())
-      check_alarm(alarm, source("connections")["items"], found);
-    for (const Row& node : source("nodes").items()) check_node(node, trends_[path_of(node)], found);
-    for (const Row& health : source("storage").items()) check_storage(health, found);
-    check_clocks(source("nodes"), static_cast<double>(nodes_took_), found);
-    check_alert_targets(source("alert targets"), found);
-    check_login_backends(source("logins"), now, found);
-    check_backups(source("backups"), now, found);
-    check_replicas(source("replication"), found);
-    check_unroutable(source("unroutable"), now, found);
-    check_certificates(source("overview")["listeners"], now, found);
+    for (const AlarmView& alarm : alarms_) check_alarm(alarm, blocked_, found);
+    for (const NodeView& node : nodes_)
+      check_node(node, trends_[path_of("", node.process.name)], found);
+    for (const StorageHealthView& health : storage_) check_storage(health, found);
+    check_clocks(nodes_, static_cast<double>(nodes_took_), found);
+    check_alert_targets(targets_, found);
+    check_login_backends(logins_, now, found);
+    check_backups(backups_, now, found);
+    if (replication_) check_replicas(*replication_, found);
+    check_unroutable(unroutable_, now, found);
+    check_certificates(listeners_, now, found);
     drop_passing_outages(found);
     add_down_queues(found);
     add_waiting_messages(found);
@@ -256,9 +285,8 @@ class Inspection : public std::enable_shared_from_this<Inspection> {
   // The call may be gone afterwards.
   void finish() {
     if (!respond_) return;
-    std::map<std::pair<std::string, std::string>, Row> mutes;
-    for (const Row& mute : source("mutes").items())
-      mutes[{mute["kind"].text(), path_of(mute)}] = mute;
+    std::map<std::pair<std::string, std::string>, const MuteView*> mutes;
+    for (const MuteView& mute : mutes_) mutes[{mute.kind, path_of(mute.vhost, mute.name)}] = &mute;
     json::array rows;
     for (const Finding& finding : apply_rules()) {
       rows.push_back(finding_row(
@@ -272,6 +300,7 @@ class Inspection : public std::enable_shared_from_this<Inspection> {
   }
 
   const Call& call_;
+  const Call view_call_ = without_options(call_);
   Respond respond_;
   Outages* const outages_ = call_.services.component<Outages>();
   const QueueWatch* const watch_ = call_.services.component<QueueWatch>();
@@ -279,8 +308,23 @@ class Inspection : public std::enable_shared_from_this<Inspection> {
   std::uint64_t nodes_took_ = 0;  // Milliseconds.
   std::size_t awaited_ = 1;       // start() counts as one.
   bool has_all_sources_ = true, are_outages_certain_ = true;
-  std::map<std::string, json::value> answers_;
-  std::map<std::string, Row> queues_, trends_;  // By path_of().
+
+  // A source stays empty if it is late, fails, or is closed to the caller.
+  std::vector<NodeView> nodes_;
+  std::vector<std::string> blocked_;
+  std::optional<ReplicationView> replication_;
+  std::vector<LoginBackendView> logins_;
+  std::vector<StorageHealthView> storage_;
+  backup::StatusView backups_;
+  std::vector<AlertTargetView> targets_;
+  std::vector<AlarmView> alarms_;
+  std::vector<UnroutableView> unroutable_;
+  std::vector<MuteView> mutes_;
+  std::vector<ListenerView> listeners_;
+  // The keys are made by path_of().
+  std::map<std::string, Suspect> queues_;
+  std::map<std::string, TrendView> trends_;
+  std::map<std::string, std::vector<UnackedView>> unacked_;
 };
 
 }  // namespace

@@ -11,14 +11,8 @@ namespace {
 constexpr double kRecent =
     600'000;  // Milliseconds after which a failure says nothing of the present.
 
-std::string blocked_publishers(Row connections) {
+std::string blocked_publishers(std::vector<std::string> names) {
   constexpr std::size_t kNamed = 3;
-  std::vector<std::string> names;
-  for (const Row& one : connections.items()) {
-    const std::string given = one["user_provided_name"].text();
-    if (one["state"].text() == "blocked")
-      names.push_back(given.empty() ? one["name"].text() : given);
-  }
   const std::size_t all = names.size();
   if (all == 0) return "Any connection that publishes will be blocked.";
   names.resize(std::min(all, kNamed));
@@ -26,17 +20,17 @@ std::string blocked_publishers(Row connections) {
                      joined(names, ", "), all > kNamed ? " and others" : "");
 }
 
-std::string unroutable_key(Row one, double now) {
-  const auto part = [one](const char* what) {
-    return one[what].number() > 0 ? count(one[what].number()) + " " + what : "";
+std::string unroutable_key(const UnroutableView& one, double now) {
+  const auto part = [](std::uint64_t amount, const char* what) {
+    return amount > 0 ? count(static_cast<double>(amount)) + " " + what : "";
   };
-  const std::string key = one["routing_key"].text(), client = one["user_provided_name"].text(),
-                    user = one["user"].text();
+  const auto& client = one.client.user_provided_name;
   return fmt::format(
       "{} from {}: {}, most recently {} ago",
-      key.empty() ? "Empty routing key" : "Routing key " + key,
-      client.empty() ? user + " at " + one["connection"].text() : client + " (" + user + ")",
-      joined({part("dropped"), part("returned")}, ", "), duration(now - one["last_at"].number()));
+      one.routing_key.empty() ? "Empty routing key" : "Routing key " + one.routing_key,
+      client ? *client + " (" + one.user + ")" : one.user + " at " + one.connection,
+      joined({part(one.dropped, "dropped"), part(one.returned, "returned")}, ", "),
+      duration(now - static_cast<double>(one.last_at)));
 }
 
 Finding of_exchange(const std::string& vhost, const std::string& name, bool drops) {
@@ -62,10 +56,10 @@ Finding of_exchange(const std::string& vhost, const std::string& name, bool drop
 
 }  // namespace
 
-void check_alarm(Row alarm, Row connections, Findings& found) {
-  const bool is_disk = alarm["name"].text() == "disk";
-  const std::string node = alarm["node"].text();
-  const double amount = alarm[is_disk ? "free" : "used"].number(), limit = alarm["limit"].number();
+void check_alarm(const AlarmView& alarm, const std::vector<std::string>& blocked, Findings& found) {
+  const bool is_disk = alarm.is_disk();
+  const std::string& node = alarm.node;
+  const double amount = static_cast<double>(alarm.amount), limit = static_cast<double>(alarm.limit);
   const bool is_within_limit = is_disk ? amount >= limit : amount <= limit;
   found.push_back(
       {.kind = is_disk ? "disk_alarm" : "memory_alarm",
@@ -76,52 +70,53 @@ void check_alarm(Row alarm, Row connections, Findings& found) {
            {fmt::format("{} is {}; the limit is {}.", is_disk ? "Free disk space" : "Memory use",
                         bytes(amount), bytes(limit)),
             is_within_limit ? "The alarm was set manually or is about to clear." : "",
-            blocked_publishers(connections)}),
+            blocked_publishers(blocked)}),
        .fix = is_disk ? "Free up disk space, or let consumers drain the queues."
                       : "Let consumers catch up, delete or purge unused queues, or raise "
                         "vm_memory_high_watermark.",
        .page = {"nodes", node}});
 }
 
-void check_unroutable(Row rows, double now, Findings& found) {
-  std::map<std::pair<std::string, std::string>, std::vector<Row>> exchanges;
-  for (const Row& one : rows.items())
-    exchanges[{one["vhost"].text(), one["exchange"].text()}].push_back(one);
+void check_unroutable(const std::vector<UnroutableView>& rows, double now, Findings& found) {
+  std::map<std::pair<std::string, std::string>, std::vector<UnroutableView>> exchanges;
+  for (const UnroutableView& one : rows) exchanges[{one.vhost, one.exchange}].push_back(one);
   for (const auto& [exchange, keys] : exchanges) {
     const bool drops =
-        std::ranges::any_of(keys, [](Row one) { return one["dropped"].number() > 0; });
+        std::ranges::any_of(keys, [](const UnroutableView& one) { return one.dropped > 0; });
     Finding& finding = found.emplace_back(of_exchange(exchange.first, exchange.second, drops));
     // Nobody may be meant to listen to a broadcast.
-    if (keys.front()["broadcast"].is(true)) finding.weight = 290;
-    for (const Row& one : keys) finding.details.push_back(unroutable_key(one, now));
+    if (keys.front().broadcast.value_or(false)) finding.weight = 290;
+    for (const UnroutableView& one : keys) finding.details.push_back(unroutable_key(one, now));
     constexpr std::size_t kMostKeys = 100;
     finding.details.resize(std::min(keys.size(), kMostKeys));
     std::ranges::sort(finding.details);
   }
 }
 
-void check_alert_targets(Row targets, Findings& found) {
-  constexpr double kToleratedFailures = 2;
-  for (const Row& target : targets.items()) {
-    if (target["failures"].number() <= kToleratedFailures && target["state"].text() != "invalid")
+void check_alert_targets(const std::vector<AlertTargetView>& targets, Findings& found) {
+  constexpr std::uint64_t kToleratedFailures = 2;
+  for (const AlertTargetView& target : targets) {
+    if (target.delivery.failures <= kToleratedFailures && target.state != AlertTargetView::kInvalid)
       continue;
     found.push_back({.kind = "alerts_failing",
-                     .name = target["name"].text(),
+                     .name = target.name,
                      .weight = 540,
-                     .title = "Alerts do not reach " + target["name"].text(),
-                     .reason = "The last error was: " + target["error"].text() + ".",
+                     .title = "Alerts do not reach " + target.name,
+                     .reason = "The last error was: " + target.delivery.error + ".",
                      .fix = "Correct the target, and send it a test. Waiting alerts are retried.",
                      .page = {"alerts"}});
   }
 }
 
-void check_login_backends(Row backends, double now, Findings& found) {
+void check_login_backends(const std::vector<LoginBackendView>& backends, double now,
+                          Findings& found) {
   std::map<std::string, std::vector<std::string>> failing;
-  for (const Row& one : backends.items()) {
-    if (!one["failing_since"].exists() || now - one["failed_at"].number() >= kRecent) continue;
-    failing[one["name"].text()].push_back(fmt::format("{}, for {}: {}", one["node"].text(),
-                                                      duration(now - one["failing_since"].number()),
-                                                      one["last_error"].text()));
+  for (const LoginBackendView& one : backends) {
+    if (!one.failing_since || now - static_cast<double>(one.failed_at.value_or(0)) >= kRecent)
+      continue;
+    failing[one.name].push_back(fmt::format("{}, for {}: {}", one.node,
+                                            duration(now - static_cast<double>(*one.failing_since)),
+                                            one.last_error.value_or("")));
   }
   for (const auto& [name, details] : failing) {
     found.push_back({.kind = "login_backend_failing",

@@ -18,12 +18,14 @@ Finding of_node(std::string_view kind, const std::string& node, int weight, std:
           {"nodes", node}};
 }
 
-void check_disk(Row node, Row trend, Findings& found) {
-  const std::string name = node["name"].text();
-  const double free = node["disk_free"].number(), limit = node["disk_free_limit"].number();
-  if (node["disk_free_alarm"].is(true) || free == 0) return;
+void check_disk(const NodeView& node, const TrendView& trend, Findings& found) {
+  const std::string& name = node.process.name;
+  const double free = static_cast<double>(node.usage.disk_free),
+               limit = static_cast<double>(node.usage.disk_free_limit);
+  if (node.usage.disk_free_alarm || free == 0) return;
   const std::string consequence = "Below " + bytes(limit) + ", publishers are blocked.";
-  const double lost = trend["change"].number(), span = trend["seconds"].number() * 1000;
+  const double lost = static_cast<double>(trend.change),
+               span = static_cast<double>(trend.seconds) * 1000;
   if (lost > 0 && span > 0 && (free - limit) / lost * span < 14 * kDay) {
     const double left = (free - limit) / lost * span;
     found.push_back(of_node(
@@ -39,13 +41,13 @@ void check_disk(Row node, Row trend, Findings& found) {
   }
 }
 
-Finding of_certificate(const std::string& node, const std::vector<Row>& ports, double expiry,
-                       double now) {
+Finding of_certificate(const std::string& node, const std::vector<ListenerView>& ports,
+                       double expiry, double now) {
   std::vector<std::string> names;
   std::string_view users = "clients";
-  for (const Row& port : ports) {
-    names.push_back(fmt::format("{} on port {}", port["protocol"].text(), port["port"].number()));
-    if (port["protocol"].text() == "clustering") users = "other nodes and clients";
+  for (const ListenerView& port : ports) {
+    names.push_back(fmt::format("{} on port {}", port.protocol, port.port));
+    if (port.protocol == "clustering") users = "other nodes and clients";
   }
   const bool has_expired = expiry < now;
   Finding finding =
@@ -58,41 +60,40 @@ Finding of_certificate(const std::string& node, const std::vector<Row>& ports, d
               fmt::format("From {:%F %T} UTC on, {} that verify the certificate cannot connect.",
                           fmt::gmtime(static_cast<std::time_t>(expiry / 1000)), users),
               "Replace the certificate and key files. The server reloads them automatically.");
-  finding.name += fmt::format(":{}", ports.front()["port"].number());
+  finding.name += fmt::format(":{}", ports.front().port);
   return finding;
 }
 
-std::string names_of(Row affected) {
+std::string names_of(const AffectedView& affected) {
   constexpr std::size_t kNamed = 5;
   std::vector<std::string> names;
-  for (const Row& queue : affected["first"].items()) {
-    if (names.size() < kNamed)
-      names.push_back(queue["name"].text() + " (" + queue["vhost"].text() + ")");
+  for (const AffectedView::Queue& queue : affected.first) {
+    if (names.size() < kNamed) names.push_back(queue.name + " (" + queue.vhost + ")");
   }
-  const double more = affected["count"].number() - static_cast<double>(names.size());
+  const double more = static_cast<double>(affected.count) - static_cast<double>(names.size());
   return joined(names, ", ") + (more > 0 ? " and " + count(more) + " more" : "");
 }
 
-std::string queues_that(Row affected, const char* one_does, const char* many_do) {
-  const double amount = affected["count"].number();
+std::string queues_that(const AffectedView& affected, const char* one_does, const char* many_do) {
+  const double amount = static_cast<double>(affected.count);
   return plural(amount, "queue") + " " + (amount == 1 ? one_does : many_do);
 }
 
-void check_lagging_node(Row node, Findings& found) {
-  const std::string name = node["name"].text();
-  if (const Row down = node["down"]; down["count"].number() > 0) {
+void check_lagging_node(const LaggingNodeView& node, Findings& found) {
+  const std::string& name = node.name;
+  if (const AffectedView& down = node.down; down.count > 0) {
     found.push_back(of_node(
         "replicas_down", name, 500,
         queues_that(down, "lacks", "lack") + " a replica: " + name + " is down",
-        joined({node["being_drained"].is(true) ? "The node is in maintenance mode." : "",
+        joined({node.being_drained ? "The node is in maintenance mode." : "",
                 "This affects " + names_of(down) + "."}),
         "Start the node; its replicas catch up automatically. If the node is permanently "
         "lost, remove it with forget_cluster_node --if-safe, and another node takes its place."));
   }
-  if (const Row behind = node["behind"]; behind["count"].number() > 0) {
+  if (const AffectedView& behind = node.behind; behind.count > 0) {
     found.push_back(of_node(
         "replicas_lagging", name, 490,
-        name + " is lagging on " + plural(behind["count"].number(), "queue"),
+        name + " is lagging on " + plural(static_cast<double>(behind.count), "queue"),
         "The node is running, but its replicas of " + names_of(behind) + " have not caught up yet.",
         "Do not stop another node until this one has caught up. If that takes long, check its disk "
         "load."));
@@ -101,22 +102,24 @@ void check_lagging_node(Row node, Findings& found) {
 
 }  // namespace
 
-void check_node(Row node, Row trend, Findings& found) {
-  const std::string name = node["name"].text();
-  if (node["running"].is(false)) {
+void check_node(const NodeView& node, const TrendView& trend, Findings& found) {
+  const std::string& name = node.process.name;
+  if (!node.process.running) {
     found.push_back(of_node("node_down", name, 1000, "Node " + name + " is down",
                             "The node does not respond.",
                             "Start the node and check the end of its log."));
   }
-  const double memory = node["mem_used"].number(), most_memory = node["mem_limit"].number();
-  if (!node["mem_alarm"].is(true) && most_memory > 0 && memory > kNearLimit * most_memory) {
+  const double memory = static_cast<double>(node.usage.mem_used),
+               most_memory = static_cast<double>(node.usage.mem_limit);
+  if (!node.usage.mem_alarm && most_memory > 0 && memory > kNearLimit * most_memory) {
     found.push_back(of_node(
         "memory_low", name, 400, name + " is close to its memory limit",
         fmt::format("The node uses {:.0f} % of its {} limit. At the limit, publishers are blocked.",
                     100 * memory / most_memory, bytes(most_memory)),
         "Look for long queues and for many unacked messages."));
   }
-  const double files = node["fd_used"].number(), most_files = node["fd_total"].number();
+  const double files = static_cast<double>(node.usage.fd_used),
+               most_files = static_cast<double>(node.usage.fd_total);
   if (most_files > 0 && files > kNearLimit * most_files) {
     found.push_back(of_node(
         "descriptors_low", name, 420, name + " is running out of file descriptors",
@@ -130,44 +133,46 @@ void check_node(Row node, Row trend, Findings& found) {
 }
 
 // The node with the median time is taken to be right.
-void check_clocks(Row nodes, double uncertainty, Findings& found) {
+void check_clocks(const std::vector<NodeView>& nodes, double uncertainty, Findings& found) {
   constexpr double kTolerance = 2000;  // Milliseconds.
-  const auto time_of = [](Row node) { return node["system_time"].number(); };
-  std::vector<Row> known = nodes.items();
-  std::erase_if(known, [](Row node) { return !node["system_time"].exists(); });
+  const auto time_of = [](const NodeView& node) {
+    return static_cast<double>(*node.usage.system_time);
+  };
+  std::vector<NodeView> known = nodes;
+  std::erase_if(known, [](const NodeView& node) { return !node.usage.system_time; });
   std::ranges::stable_sort(known, {}, time_of);
-  for (const Row& node : known) {
-    const Row median = known[(known.size() - 1) / 2];
+  for (const NodeView& node : known) {
+    const NodeView& median = known[(known.size() - 1) / 2];
     const double ahead = time_of(node) - time_of(median);
     if (std::abs(ahead) <= kTolerance + uncertainty) continue;
-    const std::string name = node["name"].text();
+    const std::string& name = node.process.name;
     found.push_back(
         of_node("clock_differs", name, 520,
                 fmt::format("The clock of {} is {} {} the clock of {}", name,
                             duration(std::round(std::abs(ahead) / 1000) * 1000),
-                            ahead > 0 ? "ahead of" : "behind", median["name"].text()),
+                            ahead > 0 ? "ahead of" : "behind", median.process.name),
                 "Expiry, delays and stream retention follow the clock of a queue's leader. "
                 "Messages may leave too early when a node with a wrong clock leads.",
                 "Synchronize the clocks of all nodes, for example with NTP."));
   }
 }
 
-void check_storage(Row health, Findings& found) {
-  const std::string name = health["node"].text();
-  if (health["log"]["failing"].is(true)) {
+void check_storage(const StorageHealthView& health, Findings& found) {
+  const std::string& name = health.node;
+  if (health.log.failing) {
     found.push_back(
         of_node("log_failing", name, 940, name + " cannot write to its disk",
                 "The node stores no persistent messages, so publishers may get nacks. The last "
                 "error was: " +
-                    health["log"]["error"].text(),
+                    health.log.error,
                 "Free up disk space or repair the disk. The node tries again every second."));
   }
   std::vector<std::string> parts;
-  for (const auto& [field, noun] : {std::pair{"incomplete_files", "missing or truncated file"},
-                                    {"log_blocks", "damaged log block"},
-                                    {"chunks", "damaged segment chunk"}}) {
-    if (const double amount = health["damage"][field].number(); amount > 0)
-      parts.push_back(plural(amount, noun));
+  for (const auto& [amount, noun] :
+       {std::pair{health.damage.incomplete_files, "missing or truncated file"},
+        {health.damage.log_blocks, "damaged log block"},
+        {health.damage.chunks, "damaged segment chunk"}}) {
+    if (amount > 0) parts.push_back(plural(static_cast<double>(amount), noun));
   }
   if (parts.empty()) return;
   found.push_back(
@@ -179,19 +184,19 @@ void check_storage(Row health, Findings& found) {
 }
 
 // Ports of a node whose certificates expire at the same time share a certificate.
-void check_certificates(Row listeners, double now, Findings& found) {
-  std::map<std::pair<std::string, double>, std::vector<Row>> certificates;
-  for (const Row& port : listeners.items()) {
-    const Row expiry = port["certificate_expires_at"];
-    if (expiry.exists() && expiry.number() - now <= 28 * kDay)
-      certificates[{port["node"].text(), expiry.number()}].push_back(port);
+void check_certificates(const std::vector<ListenerView>& listeners, double now, Findings& found) {
+  std::map<std::pair<std::string, double>, std::vector<ListenerView>> certificates;
+  for (const ListenerView& port : listeners) {
+    if (!port.certificate_expires_at) continue;
+    const auto expiry = static_cast<double>(*port.certificate_expires_at);
+    if (expiry - now <= 28 * kDay) certificates[{port.node, expiry}].push_back(port);
   }
   for (const auto& [key, ports] : certificates)
     found.push_back(of_certificate(key.first, ports, key.second, now));
 }
 
-void check_replicas(Row replication, Findings& found) {
-  if (const Row lost = replication["without_majority"]; lost["count"].number() > 0) {
+void check_replicas(const ReplicationView& replication, Findings& found) {
+  if (const AffectedView& lost = replication.without_majority; lost.count > 0) {
     found.push_back(
         {.kind = "no_majority",
          .weight = 950,
@@ -202,7 +207,7 @@ void check_replicas(Row replication, Findings& found) {
                 "have the only copy, so use forget_cluster_node only if its disk is lost for good.",
          .page = {"nodes"}});
   }
-  if (const Row lost = replication["majority_lost"]; lost["count"].number() > 0) {
+  if (const AffectedView& lost = replication.majority_lost; lost.count > 0) {
     found.push_back({.kind = "majority_lost",
                      .weight = 700,
                      .title = queues_that(lost, "may", "may") + " have lost messages",
@@ -213,7 +218,7 @@ void check_replicas(Row replication, Findings& found) {
                             "Then mute this finding, which stays for a day.",
                      .page = {"queues"}});
   }
-  if (const Row few = replication["too_few_replicas"]; few["count"].number() > 0) {
+  if (const AffectedView& few = replication.too_few_replicas; few.count > 0) {
     found.push_back(
         {.kind = "too_few_replicas",
          .weight = 510,
@@ -223,7 +228,7 @@ void check_replicas(Row replication, Findings& found) {
                 "restore a replica that was removed with delete_member or shrink.",
          .page = {"nodes"}});
   }
-  for (const Row& node : replication["lagging_nodes"].items()) check_lagging_node(node, found);
+  for (const LaggingNodeView& node : replication.lagging_nodes) check_lagging_node(node, found);
 }
 
 }  // namespace coney::management::findings

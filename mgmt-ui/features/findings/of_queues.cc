@@ -41,7 +41,8 @@ bool may_go_unread(const QueueMemory& memory) {
 
 class QueueCheck {
  public:
-  QueueCheck(const QueueMemory& memory, Row queue, Row trend, Row oldest)
+  QueueCheck(const QueueMemory& memory, const QueueHealthView& queue, const TrendView& trend,
+             const std::optional<UnackedView>& oldest)
       : memory_(memory), queue_(queue), trend_(trend), oldest_(oldest) {
     for (std::size_t reason = 0; DeathCause cause : kDeathCauses) {
       cause.rate = memory.death_rate(reason++);
@@ -52,8 +53,8 @@ class QueueCheck {
   }
 
   Findings findings() const {
-    if (queue_["state"].text() == "down" || queue_["state"].text() == "minority" ||
-        is_retry_queue() || may_go_unread(memory_) || has_waiting_dead_letters(memory_, trend_))
+    if (!queue_.is_running || is_retry_queue() || may_go_unread(memory_) ||
+        has_waiting_dead_letters(memory_, trend_))
       return {};
     Findings found;
     if (auto finding = of_consumption()) found.push_back(std::move(*finding));
@@ -72,9 +73,14 @@ class QueueCheck {
   }
 
  private:
-  Row setting(const std::string& key) const {
-    const Row argument = queue_["arguments"]["x-" + key];
-    return argument.exists() ? argument : queue_["effective_policy_definition"][key];
+  const amqp::Value* setting(const std::string& key) const {
+    const amqp::Value* argument = queue_.arguments.find("x-" + key);
+    return argument ? argument : queue_.policy.find(key);
+  }
+  std::optional<std::string> text_setting(const std::string& key) const {
+    const amqp::Value* value = setting(key);
+    if (!value) return std::nullopt;
+    return value->as_string() ? *value->as_string() : "";
   }
   // Retries are a part of normal work, unless they are many for a long time.
   bool only_retries() const {
@@ -82,19 +88,19 @@ class QueueCheck {
     return memory_.retries &&
            (death_rate_ < QueueMemory::kFast || memory_.dying.age(memory_.observed_at) < kLong);
   }
-  bool had_consumers() const { return memory_.had_consumers || trend_["had_consumers"].is(true); }
+  bool had_consumers() const { return memory_.had_consumers || trend_.had_consumers; }
   // Messages wait out their TTL there. Unlike a work queue whose consumers have stopped, it has had
   // none.
   bool is_retry_queue() const {
-    if (had_consumers() || !setting("dead-letter-exchange").exists()) return false;
+    if (had_consumers() || !setting("dead-letter-exchange")) return false;
     if (!deaths_.empty()) return deaths_.size() == 1 && deaths_.front().text == "expired";
-    return memory_.role == QueueRole::kRetry || setting("message-ttl").exists() ||
-           queue_["dead_letters"]["expired"].number() != 0;
+    return memory_.role == QueueRole::kRetry || setting("message-ttl") ||
+           queue_.expired_dead_letters != 0;
   }
   // A queue that is being drained has left its trend behind.
   bool has_grown() const {
-    return !memory_.limit(&Threshold::max_length) && trend_["change"].number() > 0 &&
-           ready_ >= 0.9 * trend_["change"].number();
+    return !memory_.limit(&Threshold::max_length) && trend_.change > 0 &&
+           ready_ >= 0.9 * static_cast<double>(trend_.change);
   }
   bool is_long() const { return memory_.is_long() || has_grown(); }
   bool lacks_consumers() const {
@@ -113,20 +119,19 @@ class QueueCheck {
   }
   // With a large prefetch, a message waits for its turn behind all others that the consumer holds.
   bool is_held_too_long() const {
-    const double age = oldest_["age"].number();
+    const double age = oldest_ ? oldest_->age : 0;
     if (age < kLongHeld || age * 1000 < static_cast<double>(memory_.longest_ack_pause()) ||
         memory_.last.has_scheduling_consumer)
       return false;
     return memory_.silent.is_due() || age * memory_.ack_rate() > 2 * unacked_;
   }
   bool is_near_timeout() const {
-    return oldest_["timeout"].number() > 0 &&
-           oldest_["age"].number() * 1000 > oldest_["timeout"].number() * kNearTimeout;
+    return timeout_ > 0 && oldest_->age * 1000 > timeout_ * kNearTimeout;
   }
 
   // A queue has at most one of these findings, because the others follow from it.
   std::optional<Finding> of_consumption() const {
-    if (queue_["paused"].is(true) && (is_long() || memory_.is_late())) {
+    if (queue_.is_paused && (is_long() || memory_.is_late())) {
       return Finding{
           .kind = "queue_paused",
           .weight = 360,
@@ -219,9 +224,9 @@ class QueueCheck {
     if (lacks_credit())
       return "The consumers grant no link credit, or their session windows are closed. Check "
              "whether they are stuck.";
-    if (queue_["consumer_capacity"].number(1) >= kBusy)
+    if (queue_.consumer_capacity >= kBusy)
       return "Add consumers, or find out what makes them slow.";
-    if (ack_rate_ / consumers_ < kQuick)
+    if (queue_.ack_rate / consumers_ < kQuick)
       return "The consumers are busy: add consumers, or shorten the processing time per message.";
     return "The consumers are fast and spend time waiting for deliveries: raise their " +
            limit_of_consumers() + ".";
@@ -229,26 +234,25 @@ class QueueCheck {
 
   // A busy link is often without credit for a moment, so the rate has to agree.
   bool lacks_credit() const {
-    return queue_["link_consumers_without_credit"].number() >= consumers_ &&
-           stats_["deliver_get_details"]["rate"].number() == 0;
+    return queue_.links.without_credit >= memory_.last.consumers && queue_.delivery_rate == 0;
   }
 
   std::string limit_of_consumers() const {
-    const double links = queue_["link_consumers"].number();
+    const double links = static_cast<double>(queue_.links.count);
     return links == 0            ? "prefetch"
            : links >= consumers_ ? "link credit"
                                  : "prefetch or link credit";
   }
 
-  bool is_held_by_link() const { return oldest_["container_id"].exists(); }
+  bool is_held_by_link() const { return oldest_ && oldest_->client.container_id; }
 
   std::string waiting() const {
     if (ready_ == 0) return "";
     std::string text = amount_is(ready_, "message") + " ready";
     if (has_grown()) {
       text += fmt::format(", and the queue has grown by {} in the last {}",
-                          count(trend_["change"].number()),
-                          duration(trend_["seconds"].number() * 1000));
+                          count(static_cast<double>(trend_.change)),
+                          duration(static_cast<double>(trend_.seconds) * 1000));
     } else if (memory_.growing.is_due()) {
       text += ", and the queue is growing by " + rate(memory_.growth);
     }
@@ -259,42 +263,44 @@ class QueueCheck {
   }
 
   std::string holding() const {
-    if (!oldest_.exists()) return "";
-    const Row tag = oldest_["consumer_tag"];
+    if (!oldest_) return "";
+    const auto& tag = oldest_->consumer_tag;
     const char* consequence =
         is_held_by_link() ? "the message will be released" : "its channel will be closed";
     return fmt::format(
         "{} ({}) has held the message at position {} for {}{}.",
-        tag.exists() ? "The consumer " + tag.text() : "A basic.get client",
-        joined({oldest_["user_provided_name"].text(), oldest_["user"].text()}, ", "),
-        count(oldest_["position"].number()), duration(oldest_["age"].number() * 1000),
-        is_near_timeout() ? fmt::format("; {} at the {} consumer timeout", consequence,
-                                        duration(oldest_["timeout"].number()))
-                          : "");
+        tag ? "The consumer " + *tag : "A basic.get client",
+        joined({oldest_->client.user_provided_name.value_or(""), oldest_->user}, ", "),
+        count(static_cast<double>(oldest_->position)), duration(oldest_->age * 1000),
+        is_near_timeout()
+            ? fmt::format("; {} at the {} consumer timeout", consequence, duration(timeout_))
+            : "");
   }
 
   std::string dying() const {
-    const std::string exchange = setting("dead-letter-exchange").text();
-    const Row key = setting("dead-letter-routing-key");
-    const std::string target =
-        !exchange.empty() ? "exchange " + exchange
-                          : "queue " + (key.exists() ? key.text() : "named by their routing key");
+    const std::string exchange = text_setting("dead-letter-exchange").value_or("");
+    const auto key = text_setting("dead-letter-routing-key");
+    const std::string target = !exchange.empty()
+                                   ? "exchange " + exchange
+                                   : "queue " + key.value_or("named by their routing key");
     std::vector<std::string> causes;
     causes.reserve(deaths_.size());
     for (const DeathCause& cause : deaths_)
       causes.push_back(fmt::format("{} {}", rate(cause.rate), cause.text));
     return fmt::format(
         "Messages are dead-lettered to the {} at {}: {}. The total since startup is {}.", target,
-        rate(death_rate_), joined(causes, ", "), count(stats_["dead_letter"].number()));
+        rate(death_rate_), joined(causes, ", "), count(static_cast<double>(queue_.dead_letters)));
   }
 
   const QueueMemory& memory_;
-  const Row queue_, trend_, oldest_, stats_ = queue_["message_stats"];
+  const QueueHealthView& queue_;
+  const TrendView& trend_;
+  const std::optional<UnackedView>& oldest_;
   const std::string name_ = label_of(*memory_.record);
   const double ready_ = static_cast<double>(memory_.last.ready);
   const double unacked_ = static_cast<double>(memory_.last.unacknowledged);
   const double consumers_ = static_cast<double>(memory_.last.consumers);
-  const double ack_rate_ = stats_["ack_details"]["rate"].number();
+  const double timeout_ = static_cast<double>(oldest_ ? oldest_->timeout.value_or(0) : 0);
   double death_rate_ = 0;
   std::vector<DeathCause> deaths_;  // The most frequent cause comes first.
 };
@@ -308,7 +314,8 @@ bool is_suspect(const QueueMemory& memory) {
          !may_go_unread(memory);
 }
 
-void check_queue(const QueueMemory& memory, Row queue, Row trend, Row oldest, Findings& found) {
+void check_queue(const QueueMemory& memory, const QueueHealthView& queue, const TrendView& trend,
+                 const std::optional<UnackedView>& oldest, Findings& found) {
   for (Finding& finding : QueueCheck(memory, queue, trend, oldest).findings())
     found.push_back(about_queue(*memory.record, std::move(finding)));
 }

@@ -76,9 +76,9 @@ Finding about_queue(const QueueRecord& queue, Finding finding) {
 }
 
 // An application that consumes its dead letters gets the usual time to reconnect.
-bool has_waiting_dead_letters(const QueueMemory& memory, Row trend) {
+bool has_waiting_dead_letters(const QueueMemory& memory, const TrendView& trend) {
   if (!memory.unattended.has_begun() || is_mqtt_subscription(*memory.record)) return false;
-  const bool had_consumers = memory.had_consumers || trend["had_consumers"].is(true);
+  const bool had_consumers = memory.had_consumers || trend.had_consumers;
   if (memory.role == QueueRole::kDeadLetters) return memory.unattended.is_due() || !had_consumers;
   return memory.role == QueueRole::kDeadLettersUnlessConsumed && memory.unattended.is_due() &&
          !had_consumers;
@@ -88,7 +88,7 @@ bool exceeds_threshold(const QueueMemory& memory) {
   return memory.too_long.is_due() || memory.too_old.is_due() || memory.too_few_consumers.is_due();
 }
 
-void check_waiting_messages(const QueueMemory& memory, Row trend, Findings& found) {
+void check_waiting_messages(const QueueMemory& memory, const TrendView& trend, Findings& found) {
   const auto add = [&](Finding finding) {
     found.push_back(about_queue(*memory.record, std::move(finding)));
   };

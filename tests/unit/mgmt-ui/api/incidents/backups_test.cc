@@ -29,13 +29,25 @@ TEST(BackupSchedule, RefusesBadValues) {
   }
 }
 
+TEST(BackupStatus, IsReadAsItWasWritten) {
+  const auto row = status_row({.schedule = Schedule{"/b", 3600, 60, 7200, 3, kMidnight},
+                               .schedule_error = "bad",
+                               .next = kMidnight,
+                               .may_run = true,
+                               .running = backup::Run{.node = "a"},
+                               .last_scheduled = backup::Run{.error = "full"},
+                               .last_complete = backup::Run{.started = kHour},
+                               .runs = {backup::Run{.gaps = {"orders"}}}});
+  EXPECT_EQ(status_row(read_status(row)), row);
+}
+
 TEST(BackupFindings, AFailedCommandCountsUntilABackupOfItsScopeSucceeds) {
   const auto count = [](const backup::Run& latest, double now = 0) {
     const auto failed = run_row({.node = "a", .is_of_cluster = false, .error = "full"});
     const boost::json::value status =
         boost::json::object{{"runs", boost::json::array{run_row(latest), failed}}};
     findings::Findings found;
-    findings::check_backups(findings::Row(status), now, found);
+    findings::check_backups(read_status(status), now, found);
     return found.size();
   };
   EXPECT_EQ(count({.node = "b", .is_of_cluster = false}), 1U);

@@ -11,13 +11,18 @@ namespace {
 using boost::json::parse;
 using testing::HasSubstr;
 
+template <typename View>
+View parsed_view(const char* text) {
+  return read_fields<View>(Row(parse(text)));
+}
+
 // The queue has looked like this for a minute.
-Findings of_queue(const QueueSample& sample, const char* trend, const char* row = "null") {
+Findings of_queue(const QueueSample& sample, const char* trend, const QueueHealthView& queue = {}) {
   QueueMemory memory;
   memory.record = std::make_shared<QueueRecord>();
   for (const Millisecond now : {1000U, 61'000U}) memory.observe(sample, now, 0);
   Findings found;
-  check_queue(memory, Row(parse(row)), Row(parse(trend)), Row(), found);
+  check_queue(memory, queue, parsed_view<TrendView>(trend), {}, found);
   return found;
 }
 
@@ -28,12 +33,13 @@ std::string kinds_of(const Findings& found) {
 }
 
 TEST(Findings, AClockDiffersOnlyBeyondTheTimeThatTheAnswersTook) {
-  const auto nodes = parse(R"([{"name":"a","system_time":9000},{"name":"b","system_time":4000},
+  const auto nodes = parsed_view<std::vector<NodeView>>(
+      R"([{"name":"a","system_time":9000},{"name":"b","system_time":4000},
                                {"name":"c","system_time":9100},{"name":"old"}])");
   Findings found;
-  check_clocks(Row(nodes), 3500, found);
+  check_clocks(nodes, 3500, found);
   EXPECT_EQ(kinds_of(found), "");
-  check_clocks(Row(nodes), 100, found);
+  check_clocks(nodes, 100, found);
   ASSERT_EQ(kinds_of(found), "clock_differs");
   EXPECT_EQ(found[0].title, "The clock of b is 5s behind the clock of a");
 }
@@ -45,16 +51,18 @@ TEST(Findings, AConsumerThatHangsIsOneFindingUnlessItsQueueIsPaused) {
   EXPECT_EQ(found[0].reason,
             "20 messages are held by 1 consumer, and none has been acknowledged for 1m. 5,000 "
             "messages are ready.");
-  EXPECT_EQ(kinds_of(of_queue(hanging, "null", R"({"paused":true})")), "queue_paused");
+  EXPECT_EQ(kinds_of(of_queue(hanging, "null", {.is_paused = true})), "queue_paused");
 }
 
 TEST(Findings, ARetryQueueIsNotFlaggedUnlessItHadConsumers) {
-  const char* retry = R"({"arguments":{"x-dead-letter-exchange":"","x-message-ttl":30000}})";
+  QueueHealthView expiring;
+  expiring.arguments.set("x-message-ttl", amqp::Value::int32(30'000));
+  QueueHealthView retry = expiring;
+  retry.arguments.set("x-dead-letter-exchange", amqp::Value::text(""));
   EXPECT_EQ(kinds_of(of_queue({.ready = 5000}, R"({"change":900,"seconds":600})", retry)), "");
   EXPECT_EQ(kinds_of(of_queue({.ready = 5000}, R"({"had_consumers":true})", retry)),
             "no_consumers");
-  EXPECT_EQ(kinds_of(of_queue({.ready = 5000}, "null", R"({"arguments":{"x-message-ttl":30000}})")),
-            "no_consumers");
+  EXPECT_EQ(kinds_of(of_queue({.ready = 5000}, "null", expiring)), "no_consumers");
 }
 
 TEST(Findings, SlowGrowthIsFoundUntilTheQueueIsDrained) {
@@ -65,35 +73,36 @@ TEST(Findings, SlowGrowthIsFoundUntilTheQueueIsDrained) {
   EXPECT_EQ(kinds_of(of_queue({.ready = 5, .consumers = 1}, trend)), "");
 }
 
-TEST(Findings, AnAlarmNamesOnlyTheBlockedPublishers) {
+TEST(Findings, AnAlarmNamesTheBlockedPublishers) {
   Findings found;
-  check_alarm(
-      Row(parse(R"({"name":"memory","used":9437184,"limit":8388608})")),
-      Row(parse(R"([{"name":"shop","state":"blocked"},{"name":"worker","state":"blocking"}])")),
-      found);
+  check_alarm(parsed_view<AlarmView>(R"({"name":"memory","used":9437184,"limit":8388608})"),
+              {"shop"}, found);
   EXPECT_EQ(found.at(0).reason,
             "Memory use is 9.0 MiB; the limit is 8.0 MiB. 1 publisher is blocked: shop.");
 }
 
 TEST(Findings, TheDaysThatADiskHasLeftComeFromItsTrend) {
   Findings found;
-  check_node(Row(parse(R"({"name":"n","disk_free":1e11})")),
-             Row(parse(R"({"change":1.8e9,"seconds":3600})")), found);
+  check_node(parsed_view<NodeView>(R"({"name":"n","disk_free":1e11})"),
+             parsed_view<TrendView>(R"({"change":1.8e9,"seconds":3600})"), found);
   EXPECT_EQ(found.at(0).title, "The disk of n will be full in about 2d 7h");
 }
 
 TEST(Findings, OnlyALogThatStillFailsIsFound) {
   Findings found;
-  check_storage(Row(parse(R"({"log":{"failing":false,"error":"old"},"damage":{"chunks":0}})")),
+  check_storage(parsed_view<StorageHealthView>(
+                    R"({"log":{"failing":false,"error":"old"},"damage":{"chunks":0}})"),
                 found);
-  check_storage(Row(parse(R"({"log":{"failing":true,"error":"No space left"}})")), found);
+  check_storage(
+      parsed_view<StorageHealthView>(R"({"log":{"failing":true,"error":"No space left"}})"), found);
   ASSERT_EQ(kinds_of(found), "log_failing");
   EXPECT_THAT(found[0].reason, HasSubstr("No space left"));
 }
 
 TEST(Findings, AllDamageOfANodeIsOneFinding) {
   Findings found;
-  check_storage(Row(parse(R"({"damage":{"incomplete_files":2,"log_blocks":0,"chunks":1}})")),
+  check_storage(parsed_view<StorageHealthView>(
+                    R"({"damage":{"incomplete_files":2,"log_blocks":0,"chunks":1}})"),
                 found);
   ASSERT_EQ(kinds_of(found), "storage_damaged");
   EXPECT_THAT(found[0].reason,
@@ -107,7 +116,7 @@ TEST(Findings, CertificatesAreFoundFourWeeksAhead) {
     ports.as_array().push_back(boost::json::object{
         {"protocol", "https"}, {"port", day}, {"certificate_expires_at", day * kOneDay}});
   Findings found;
-  check_certificates(Row(ports), kOneDay, found);
+  check_certificates(read_fields<std::vector<ListenerView>>(Row(ports)), kOneDay, found);
   ASSERT_EQ(found.size(), 2U);
   EXPECT_EQ(found[0].title, "The certificate of https on port 0 has expired");
   EXPECT_EQ(found[1].title, "The certificate of https on port 21 expires in 20d");

@@ -93,6 +93,21 @@ class QueueFindings : public cli::CliTest {
   json::value found_;
 };
 
+TEST_F(QueueFindings, AnAlarmNamesOnlyTheBlockedPublishers) {
+  for (const auto& [name, state] :
+       {std::pair{"shop", ConnectionState::kBlocked}, {"worker", ConnectionState::kBlocking}}) {
+    const ConnectionId id{ShardId{0}, ++connections_, 1};
+    auto facts = std::make_shared<ConnectionFacts>();
+    facts->name = name;
+    facts->vhost = "/";
+    tell(ConnectionOpened{id, facts});
+    tell(ConnectionUpdate{.id = id, .state = state});
+  }
+  alarms_.memory = true;
+  ASSERT_EQ(after(1), "memory_alarm rabbit@test");
+  EXPECT_THAT(first("reason"), HasSubstr("1 publisher is blocked: shop."));
+}
+
 TEST_F(QueueFindings, ConsumersGetTimeToConnectToABacklog) {
   QueueUpdate& queue = declare("q");
   queue.gauges.messages_ready = 5000;
