@@ -1,5 +1,6 @@
 // What needs attention, and the findings that operators have muted. A mute is one of the
 // SharedRecords, so it reaches all nodes and needs no majority.
+#include "mgmt-ui/base/body/field_list.h"
 #include "mgmt-ui/base/body/json_body.h"
 #include "mgmt-ui/features/alerts/current_findings.h"
 #include "mgmt-ui/features/alerts/route_list.h"
@@ -7,6 +8,7 @@
 #include "mgmt-ui/features/audit/shared_records.h"
 #include "mgmt-ui/features/audit/stored_answers.h"
 #include "mgmt-ui/features/findings/finding.h"
+#include "mgmt-ui/views/health/alert_views.h"
 
 namespace coney::management {
 
@@ -34,12 +36,8 @@ Answer mutes_in(const Call& call, const AuditEntries& entries) {
         entry.vhost.empty() ? call.caller.is_monitoring() : call.sees(entry.vhost);
     if (entry.action != "muted" || until <= call.services.wall_milliseconds() || !is_visible)
       continue;
-    rows.push_back(json::object{{"kind", entry.related},
-                                {"vhost", entry.vhost},
-                                {"name", entry.name},
-                                {"until", until},
-                                {"user", entry.actor.user},
-                                {"reason", entry.reason}});
+    rows.push_back(view_row(
+        MuteView{entry.related, entry.vhost, entry.name, until, entry.actor.user, entry.reason}));
   }
   return json_answer(rows);
 }

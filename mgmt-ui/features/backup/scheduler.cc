@@ -5,6 +5,7 @@
 #include "broker/services/duty.h"
 #include "broker/topology/secret_parameters.h"
 #include "mgmt-ui/features/audit/shared_records.h"
+#include "mgmt-ui/features/backup/status.h"
 
 namespace coney::management::backup {
 namespace {
@@ -31,10 +32,6 @@ bool is_of_schedule(const Run& run) {
 }
 bool has_whole_cluster(const Run& run) {
   return run.is_of_cluster && run.is_complete();
-}
-
-json::value row_or_null(const std::optional<Run>& run) {
-  return run ? json::value(run_row(*run)) : json::value();
 }
 
 // Frequent backups of single nodes must not hide those of the cluster.
@@ -98,22 +95,20 @@ json::object Scheduler::status(std::vector<Run> runs) const {
   runs.erase(std::unique(runs.begin(), runs.end(),
                          [key](const Run& a, const Run& b) { return key(a) == key(b); }),
              runs.end());
-  json::array rows;
-  for (const Run& run : runs) {
-    if (std::ssize(rows) != kShownRuns) rows.emplace_back(run_row(run));
-  }
   Faults faults;
   const auto plan = schedule(faults);
   const std::int64_t now = services_.wall_milliseconds();
   const auto last = latest_run(runs, now, is_of_schedule);
-  return {{"schedule", plan ? json::value(schedule_row(*plan)) : json::value()},
-          {"schedule_error", faults.any() ? faults.reason() : json::value()},
-          {"next", plan ? json::value(plan->next_start(last, now)) : json::value()},
-          {"may_run", may_run()},
-          {"running", row_or_null(runner_.running())},
-          {"last_scheduled", row_or_null(last)},
-          {"last_complete", row_or_null(latest_run(runs, now, has_whole_cluster))},
-          {"runs", std::move(rows)}};
+  StatusView view{.schedule = plan,
+                  .may_run = may_run(),
+                  .running = runner_.running(),
+                  .last_scheduled = last,
+                  .last_complete = latest_run(runs, now, has_whole_cluster)};
+  if (faults.any()) view.schedule_error = Row(faults.reason()).text();
+  if (plan) view.next = plan->next_start(last, now);
+  runs.resize(std::min<std::size_t>(runs.size(), kShownRuns));
+  view.runs = std::move(runs);
+  return status_row(view);
 }
 
 Answer Scheduler::start_now(const ActorPtr& actor) {
@@ -151,11 +146,10 @@ void Scheduler::hear(NodeNumber self, const AnswersByNode& answers) {
   Poll poll;
   Duty duty = Duty::by_number();
   for (const auto& [node, answer] : answers) {
-    const json::value body = body_of(answer);
-    const Row told(body);
-    if (told["may_run"].is(true)) duty.add({node});
-    poll.yields |= told["running"].exists();
-    poll.runs.push_back(run_of(told["last_scheduled"]));
+    const StatusView told = read_status(body_of(answer));
+    if (told.may_run) duty.add({node});
+    poll.yields |= told.running.has_value();
+    if (told.last_scheduled) poll.runs.push_back(*told.last_scheduled);
   }
   poll.yields |= duty.place_of({self}) != 0;
   decide(poll);

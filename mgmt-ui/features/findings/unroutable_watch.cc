@@ -1,5 +1,6 @@
 #include "mgmt-ui/features/findings/unroutable_watch.h"
 
+#include "mgmt-ui/base/body/field_list.h"
 #include "mgmt-ui/features/findings/frameworks.h"
 #include "mgmt-ui/features/findings/routes.h"
 #include "mgmt-ui/views/cluster/node_call.h"
@@ -16,14 +17,14 @@ void add_whole_row(UnroutableTable& table, const UnroutableTable::Row& row) {
 }
 
 // A connection is named "HOST:PORT -> HOST:PORT".
-std::shared_ptr<const ConnectionFacts> sender_of(Row row) {
+std::shared_ptr<const ConnectionFacts> sender_of(const UnroutableView& row) {
   auto sender = std::make_shared<ConnectionFacts>();
-  sender->name = row["connection"].text();
-  sender->user = row["user"].text();
-  sender->vhost = row["vhost"].text();
+  sender->name = row.connection;
+  sender->user = row.user;
+  sender->vhost = row.vhost;
   sender->peer_host = sender->name.substr(0, sender->name.rfind(':', sender->name.find(' ')));
   auto properties = std::make_shared<amqp::Table>();
-  properties->set("connection_name", amqp::Value::text(row["user_provided_name"].text()));
+  properties->set("connection_name", amqp::Value::text(row.client.user_provided_name.value_or("")));
   sender->client_properties = std::move(properties);
   return sender;
 }
@@ -81,24 +82,20 @@ void UnroutableWatch::ask_for_earlier_rows() {
     services_.ask_node(number, request, [this](const std::optional<Answer>& answer) {
       if (!answer || answer->status != 200 || std::exchange(has_inherited_, true)) return;
       const boost::json::value rows = body_of(answer);
-      for (const Row& row : Row(rows).items()) inherit(row);
+      for (const Row& row : Row(rows).items()) inherit(read_fields<UnroutableView>(row));
     });
   }
 }
 
-void UnroutableWatch::inherit(Row row) {
+void UnroutableWatch::inherit(const UnroutableView& row) {
   const Statistics& statistics = services_.statistics();
-  const auto number = [row](const char* key) {
-    return static_cast<std::uint64_t>(std::clamp(row[key].number(), 0.0, 1e18));
+  const auto time = [&](std::uint64_t date) {
+    return std::min(statistics.now(), date - statistics.clock_was_set());
   };
-  const auto time = [&](const char* key) {
-    return std::min(statistics.now(), number(key) - statistics.clock_was_set());
-  };
-  add_whole_row(inherited_, {{row["exchange"].text(), row["routing_key"].text(), number("returned"),
-                              number("dropped")},
+  add_whole_row(inherited_, {{row.exchange, row.routing_key, row.returned, row.dropped},
                              sender_of(row),
-                             time("first_at"),
-                             time("last_at")});
+                             time(row.first_at),
+                             time(row.last_at)});
 }
 
 }  // namespace coney::management::findings

@@ -4,6 +4,7 @@
 // another node suspects. Used by the management's thread.
 
 #include "mgmt-ui/features/findings/outages.h"
+#include "mgmt-ui/views/health/client_views.h"
 #include "mgmt-ui/views/stats/unroutable_table.h"
 
 namespace coney::management::findings {
@@ -21,7 +22,7 @@ class UnroutableWatch final : public Component {
 
  private:
   void ask_for_earlier_rows();
-  void inherit(Row row);
+  void inherit(const UnroutableView& row);
   bool is_unbound(const UnroutableTable::Row& row, Millisecond& bound_at);
   void time_exchanges();
 

@@ -4,6 +4,7 @@
 
 #include "broker/queue/core/queue_core.h"
 #include "broker/topology/definitions/argument_json.h"
+#include "mgmt-ui/base/body/field_list.h"
 #include "mgmt-ui/base/body/query_values.h"
 #include "mgmt-ui/features/messages/browse/message_cursor.h"
 #include "mgmt-ui/features/messages/browse/route_list.h"
@@ -11,6 +12,7 @@
 #include "mgmt-ui/rabbitmq/resources/client_rows.h"
 #include "mgmt-ui/rabbitmq/resources/declaring.h"
 #include "mgmt-ui/rabbitmq/resources/queue_use.h"
+#include "mgmt-ui/views/health/client_views.h"
 #include "mgmt-ui/views/stats/client_name.h"
 #include "mgmt-ui/views/stats/statistics.h"
 
@@ -38,7 +40,7 @@ class Collecting : public std::enable_shared_from_this<Collecting> {
   // What other nodes have found of their channels.
   void add(const NodeAnswers& others) {
     for (const auto& [node, answer] : others) more_ = more_ || answer.at("more") == true;
-    for (json::object& found : rows_in(others, "messages")) {
+    for (json::object& found : rows_in(others, UnackedView::kList)) {
       if (rows_.size() == wanted_.most) return void(more_ = true);
       rows_.push_back(std::move(found));
     }
@@ -85,26 +87,28 @@ class Collecting : public std::enable_shared_from_this<Collecting> {
     row["vhost"] = connection.facts->vhost;
     row["cursor"] = cursor_text(place);
     row["lane"] = place.level;
-    row["position"] = place.position;
     row["delivery_tag"] = each.tag;
-    row["consumer_tag"] = consumer ? json::value(json_text(consumer->tag)) : json::value();
     row["channel"] = channel_name(connection, channel.number);
     row["connection"] = connection.facts->name;
-    put_client_name(*connection.facts, row);
-    row["user"] = connection.facts->user;
-    row["age"] = static_cast<double>(each.age) / 1000;
     row["in_transaction"] = each.in_transaction;
     const std::string_view queue_name = queue && queue->record ? queue->record->name
                                         : consumer             ? consumer->queue_name
                                                                : std::string_view();
     const auto timeout = acknowledgement_timeout(call_, connection.facts->vhost, queue_name,
                                                  consumer ? consumer->timeout : std::nullopt);
-    row["timeout"] = timeout && *timeout != 0 ? json::value(*timeout) : json::value();
+    UnackedView view{.position = place.position,
+                     .client = client_name_view(*connection.facts),
+                     .user = connection.facts->user,
+                     .age = static_cast<double>(each.age) / 1000};
+    if (consumer) view.consumer_tag = json_text(consumer->tag);
+    if (timeout != 0) view.timeout = timeout;
+    put_fields(view, row);
     return row;
   }
 
   void finish(bool more) {
-    respond_(json_answer(json::object{{"messages", std::move(rows_)}, {"more", more || more_}}));
+    respond_(
+        json_answer(json::object{{UnackedView::kList, std::move(rows_)}, {"more", more || more_}}));
   }
   const StatsTables& tables() const { return call_.services.statistics().tables(); }
 
