@@ -241,9 +241,9 @@ class MessageLane {
   // Takes those of these (ascending) out that are ready and in memory, and says how many they were.
   std::uint64_t remove_ready(const std::vector<ReadyMessage>& messages);
   // Takes one out of what is paged out; who has paged it out must not put it back. True when what
-  // stands behind it may be next now: paged_removed() follows. REQUIRES: it lives in a paged range.
+  // stands behind it may be next now: paged_changed() follows. REQUIRES: it lives in a paged range.
   bool remove_paged(const ReadyMessage& message);
-  void paged_removed();
+  void paged_changed();
 
   // ---- the disk: message_lane_paging.cc ----
 
@@ -285,6 +285,9 @@ class MessageLane {
   void put_back(QueuePosition position, MessageRef message, const MessageFacts& facts, bool tracked,
                 bool stored);
   void paged_in();
+  // Corrects the size of the paged range that ends at `last`, unless the range has been dropped.
+  // The queue checks its limit again at paged_changed().
+  void resize_paged(QueuePosition last, std::uint64_t body_bytes);
   // The first paged range is not wanted: its messages depart. REQUIRES: is_paged().
   void drop_first_paged();
   // No message will stand in front of `position` that does not stand there now.

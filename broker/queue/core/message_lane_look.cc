@@ -72,7 +72,7 @@ bool MessageLane::remove_paged(const ReadyMessage& message) {
   return first;
 }
 
-void MessageLane::paged_removed() {
+void MessageLane::paged_changed() {
   keep_places();
   owner_.lane_has_more();
 }

@@ -110,18 +110,17 @@ void MessageLane::restore(QueuePosition begin, QueuePosition end) {
   next_fresh_ = begin;
 }
 
-// A range that the lane already has only gets the new size of its bodies.
+void MessageLane::resize_paged(QueuePosition last, std::uint64_t body_bytes) {
+  const auto range = std::lower_bound(
+      paged_.begin(), paged_.end(), last,
+      [](const PagedRange& each, QueuePosition wanted) { return each.last < wanted; });
+  if (range == paged_.end() || range->last != last) return;
+  paged_bytes_ = paged_bytes_ - range->body_bytes + body_bytes;
+  ready_bytes_ = ready_bytes_ - range->body_bytes + body_bytes;
+  range->body_bytes = body_bytes;
+}
+
 void MessageLane::restore_paged(const PagedRange& range) {
-  const auto known = std::lower_bound(
-      paged_.begin(), paged_.end(), range.first,
-      [](const PagedRange& each, QueuePosition first) { return each.first < first; });
-  if (known != paged_.end()) {
-    assert(known->first == range.first && known->count == range.count);
-    paged_bytes_ = paged_bytes_ - known->body_bytes + range.body_bytes;
-    ready_bytes_ = ready_bytes_ - known->body_bytes + range.body_bytes;
-    known->body_bytes = range.body_bytes;
-    return;
-  }
   add_paged(range);
   fresh_ += range.count;
   ready_bytes_ += range.body_bytes;

@@ -62,7 +62,7 @@ void QueueLanes::store_lanes() {
   core_.lanes().for_each([this, lanes](QueueLevel level, MessageLane& lane) {
     QueueStorage* storage = find_storage(level);
     if (!storage && !queue_.journal().exceeds_window(lane, lanes)) return;
-    (storage ? *storage : storage_of(level)).changed(lanes);
+    (storage ? *storage : storage_of(level)).changed(lanes, core_.leads());
   });
   if (lanes == 1) return;
   for (LaneStorage& lane : storages_) lane.storage->take_departures();
@@ -143,7 +143,7 @@ void QueueLanes::store_letters() {
   std::uint64_t paged = 0;
   do {
     paged = pending->lane().paged_count();
-    storage_of(PendingLetters::kLevel).changed(lanes);
+    storage_of(PendingLetters::kLevel).changed(lanes, core_.leads());
   } while (pending->lane().paged_count() > paged);
 }
 

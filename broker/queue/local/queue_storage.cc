@@ -224,10 +224,11 @@ void QueueStorage::returned(QueuePosition first, std::uint64_t count) {
 }
 
 // Paging in makes the queue deliver, which makes messages leave.
-void QueueStorage::changed(std::size_t lanes) {
+void QueueStorage::changed(std::size_t lanes, bool leads) {
   take_departures();
   while (lane_.is_paged()) {
     pages_.read_ahead();
+    if (leads) pages_.measure_next();
     if (lane_.departures().empty()) break;
     take_departures();
   }

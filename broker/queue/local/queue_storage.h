@@ -57,7 +57,8 @@ class QueueStorage final : public DiskTenant, private QueueDisk {
   void transaction_ended(TxId id);
   // After every change of the lane: logs what has left, pages in and out. The queue has that many
   // lanes, which share its window.
-  void changed(std::size_t lanes);
+  // Only a leader measures its chunks, because only a leader applies the limits.
+  void changed(std::size_t lanes, bool leads);
   // The windows of many queues may together be too much for a node that is short of memory.
   static bool takes_scarce_memory(const QueueJournal& journal, const MessageLane& lane);
   // Unless `needs_head` is set, even the next message may leave the memory until wake().

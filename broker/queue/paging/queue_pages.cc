@@ -24,7 +24,7 @@ void QueuePages::release_all() {
 // ---- finding ----
 
 QueuePages::Chunks::iterator QueuePages::find(ChunkNumber number) {
-  const auto measured = at_or_behind(estimated_from_);  // It can be far from the head.
+  const auto measured = at_or_behind(next_measured_);  // It can be far from the head.
   if (measured != chunks_.end() && measured->number == number) return measured;
   return std::find_if(chunks_.begin(), chunks_.end(),
                       [number](const Page& page) { return page.number == number; });
@@ -176,7 +176,6 @@ void QueuePages::read_ahead() {
     ahead_.pop_front();
   }
   take_what_is_there();
-  if (limits_bytes_) ask_to_measure();
   if (!needs_next_page() || first_paged().is_too_new) return;
   auto at = at_or_behind(lane_.first_paged().first);
   std::uint64_t bytes = 0;
@@ -267,35 +266,35 @@ void QueuePages::give_up(Page& page) {
 void QueuePages::take_settings(const QueueSettings& settings) {
   LengthLimit limit(settings.type == QueueType::kQuorum);
   limit.take_settings(settings);
-  limits_bytes_ = settings.max_length_bytes.has_value();
-  drops_for_bytes_ = limits_bytes_ && limit.drops_head();
-  if (!drops_for_bytes_) return;
-  for (auto at = at_or_behind(estimated_from_); at != chunks_.end(); ++at) {
-    if (at->is_estimated) set_body_bytes(*at, 0);
+  measures_ = measures_ || settings.max_length_bytes;
+  drops_for_bytes_ = settings.max_length_bytes && limit.drops_head();
+  for (Page& page : chunks_) {
+    if (page.is_estimated) note_estimate(page);
   }
 }
 
 void QueuePages::note_estimate(Page& page) {
   page.is_estimated = true;
-  estimated_from_ = std::min(estimated_from_, page.positions.first);
-  if (drops_for_bytes_) set_body_bytes(page, 0);
+  next_measured_ = std::min(next_measured_, page.positions.first);
+  if (drops_for_bytes_) lane_.resize_paged(page.positions.last, 0);
 }
 
 bool QueuePages::needs_measuring(const Page& page) const {
-  return limits_bytes_ && page.is_estimated && page.paged_from;
+  return measures_ && page.is_estimated && page.paged_from;
 }
 
-void QueuePages::ask_to_measure() {
-  for (auto at = at_or_behind(estimated_from_); at != chunks_.end(); ++at) {
-    estimated_from_ = at->positions.first;
-    if (!needs_measuring(*at)) continue;
+void QueuePages::measure_next() {
+  if (!measures_) return;
+  for (auto at = at_or_behind(next_measured_); at != chunks_.end(); ++at) {
+    next_measured_ = at->positions.first;
+    if (!needs_measuring(*at) || at->chunk.has_failed()) continue;
     if (!at->bytes()) {
-      if (!at->chunk.has_failed() && at->chunk.ask()) disk_.read(at->number, at->chunk.place());
+      if (at->chunk.ask()) disk_.read(at->number, at->chunk.place());
       return;
     }
     measure(*at, at->bytes());
   }
-  estimated_from_ = UINT64_MAX;
+  next_measured_ = UINT64_MAX;
 }
 
 // A damaged chunk counts as zero. It is read again, and given up, only when its turn comes.
@@ -311,16 +310,8 @@ void QueuePages::measure(Page& page, const StorageResult<QueueChunk::Bytes>& chu
     }
   }
   page.is_estimated = false;
-  set_body_bytes(page, bytes);
-  lane_.restored();  // The queue checks its limit again.
-}
-
-void QueuePages::set_body_bytes(const Page& page, std::uint64_t bytes) {
-  const PagedRange* paged = lane_.paged_at_or_behind(page.positions.first);
-  if (!paged || paged->first > page.positions.last) return;  // The lane has dropped the range.
-  PagedRange range = *paged;
-  range.body_bytes = bytes;
-  lane_.restore_paged(range);
+  lane_.resize_paged(page.positions.last, bytes);
+  lane_.paged_changed();
 }
 
 // ---- leaving ----
@@ -436,7 +427,7 @@ std::vector<PositionRun> QueuePages::remove(const std::vector<ReadyMessage>& mes
     if (at->paged_count == 0) at->paged_from.reset();
     shrink(at, paged);
   }
-  if (next_may_differ) lane_.paged_removed();
+  if (next_may_differ) lane_.paged_changed();
   return removed;
 }
 
@@ -515,7 +506,9 @@ void QueuePages::read(ChunkNumber number, StorageResult<std::shared_ptr<const Ch
 // What could not be read is asked for again when it is near.
 void QueuePages::retry() {
   for (Page& page : chunks_) {
-    if (page.chunk.retry() && !page.chunk.place()) disk_.write(page.number, page.chunk.bytes());
+    if (!page.chunk.retry()) continue;
+    if (page.is_estimated) note_estimate(page);
+    if (!page.chunk.place()) disk_.write(page.number, page.chunk.bytes());
   }
 }
 

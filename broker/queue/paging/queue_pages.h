@@ -59,10 +59,11 @@ class QueuePages {
   void keep_from(QueuePosition position) { keep_from_ = position; }
   // The queue is deleted: nothing of it is needed on disk. Just destroyed, everything stays there.
   void release_all();
-  // Under a limit in bytes, read_ahead() measures the estimated chunks, one at a time. If the queue
-  // drops its head, they count as zero until then. REQUIRES: it precedes the core's use of the
-  // limit.
+  // If the queue drops its head for a limit in bytes, estimated chunks count as zero until they are
+  // measured. REQUIRES: it precedes the core's use of the limit.
   void take_settings(const QueueSettings& settings);
+  // Under a limit in bytes, it asks for the next estimated chunk, which read() then measures.
+  void measure_next();
 
   // Takes one chunk's worth out of memory, but nothing of the first `keep` bytes.
   void page_out(std::uint64_t keep);
@@ -200,9 +201,7 @@ class QueuePages {
   bool is_paged_out(const Page& page, QueuePosition position) const;
   void note_estimate(Page& page);
   bool needs_measuring(const Page& page) const;
-  void ask_to_measure();
   void measure(Page& page, const StorageResult<QueueChunk::Bytes>& chunk);
-  void set_body_bytes(const Page& page, std::uint64_t bytes);
 
   MessageLane& lane_;
   QueueDisk& disk_;
@@ -219,8 +218,9 @@ class QueuePages {
   // Files that still hold chunks of which nothing lives.
   std::vector<std::weak_ptr<SegmentFile>> left_behind_;
   std::uint64_t ahead_bytes_ = 0;
-  QueuePosition estimated_from_ = UINT64_MAX;  // No chunk in front of it is estimated.
-  bool limits_bytes_ = false, drops_for_bytes_ = false;
+  QueuePosition next_measured_ = UINT64_MAX;
+  bool measures_ = false;  // It outlasts the limit, which may have left chunks that count as zero.
+  bool drops_for_bytes_ = false;
   bool keeps_transient_ = false;  // until no chunk has marked messages
 };
 

@@ -321,6 +321,7 @@ class ByteLimitTest : public QueuePagesTest {
       finish_reads();
       for (const PositionRun& run : std::exchange(lane_.departures(), {})) pages_.departed(run);
       pages_.read_ahead();
+      pages_.measure_next();
     } while (!to_read_.empty() || !lane_.departures().empty());
   }
 };
@@ -365,15 +366,24 @@ TEST_F(ByteLimitTest, APagedMessageThatAnotherReplicaHasRemovedMakesRoom) {
   EXPECT_EQ(core_.ready_bytes(), kCount * kSize);
 }
 
+TEST_F(ByteLimitTest, MeasuringContinuesWhenTheLimitIsRemoved) {
+  limit_to(kCount * kSize);
+  restart();
+  pages_.take_settings({});
+  finish_disk_work();
+  EXPECT_EQ(core_.ready_bytes(), kCount * kSize);
+}
+
 TEST_F(ByteLimitTest, AChunkThatCouldNotBeReadIsMeasuredAtTheNextRetry) {
   restart();
   finish_disk_work();
   limit_to(kCount * kSize);
-  pages_.read_ahead();
+  pages_.measure_next();
   ASSERT_EQ(to_read_.size(), 1U);
   pages_.read(std::exchange(to_read_, {})[0].first, StorageError{StorageErrorCode::kIo, "failed"});
-  pages_.read_ahead();
-  EXPECT_TRUE(to_read_.empty());
+  finish_disk_work();
+  EXPECT_LT(core_.ready_bytes(), kCount * kSize);
+  EXPECT_GE(core_.ready_bytes(), (kCount - kChunkTargetMessages) * kSize);
   pages_.retry();
   finish_disk_work();
   EXPECT_EQ(core_.ready_bytes(), kCount * kSize);
