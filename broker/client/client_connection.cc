@@ -182,18 +182,31 @@ void ClientConnection::parse(std::string_view bytes) {
   parsing_ = true;
   input_.offer(bytes, [this](std::string_view all) {
     const std::size_t taken = take(all);
-    if (taken != 0) large_frame_.reset();
+    if (taken != 0 && part_bytes_ == 0) large_frame_.reset();
     return state_ == State::kClosed || removed_ ? all.size() : taken;
   });
   parsing_ = false;
-  if (large_frame_ || input_.size() > limit::kOwnUnfinishedFrame) count_unfinished_frame();
+  if (large_frame_ || input_.size() + part_bytes_ > limit::kOwnUnfinishedFrame)
+    count_unfinished_frame();
 }
 
 void ClientConnection::count_unfinished_frame() {
-  if (input_.empty()) return large_frame_.reset();
-  if (!large_frame_)
-    large_frame_ = std::make_unique<UnfinishedFrame>(shard_->server().limits->unfinished_frames());
-  large_frame_->resize(input_.size());
+  const std::size_t size = input_.size() + part_bytes_;
+  if (size <= limit::kOwnUnfinishedFrame) return large_frame_.reset();
+  UnfinishedFrames& all = shard_->server().limits->unfinished_frames();
+  if (!large_frame_) large_frame_ = std::make_unique<UnfinishedFrame>(all);
+  large_frame_->resize(size);
+  // A turn does not bound a client that begins ever more messages on other channels.
+  const std::size_t largest = std::max<std::size_t>(shard_->config().max_message_size,
+                                                    shard_->config().amqp10.max_message_size);
+  if (part_bytes_ > largest && part_bytes_ - largest > all.budget)
+    force_close("the incomplete messages of this connection exceed a quarter of the memory limit");
+}
+
+void ClientConnection::uncount_parts(std::size_t size) {
+  assert(size <= part_bytes_);
+  part_bytes_ -= size;
+  if (large_frame_) large_frame_->resize(input_.size() + part_bytes_);
 }
 
 void ClientConnection::await_turn() {
@@ -208,7 +221,7 @@ void ClientConnection::await_turn() {
 void ClientConnection::watch_turn(Shard::Clock::time_point now) {
   if (!may_parse() || flow_.waits_for_consumers()) return large_frame_->give_up_turn();
   if (large_frame_->wastes_turn(now, socket_.last_read()) && !has_unread_bytes(transport().fd()))
-    drop("the client does not finish a large frame, and the node needs its memory for others");
+    drop("the client does not finish a large frame or message, and others need the memory");
 }
 
 void ClientConnection::read_again() {

@@ -97,6 +97,10 @@ class ClientConnection : public ShardClient {
   // Has on_output_room() called once, when less than half a DeliveryWindow waits for the socket.
   // REQUIRES: more than that waits now.
   void await_output_room() { awaits_output_room_ = true; }
+  // The bytes that have arrived of messages whose last frame is still to come.
+  std::size_t part_bytes() const { return part_bytes_; }
+  void count_part(std::size_t size) { part_bytes_ += size; }
+  void uncount_parts(std::size_t size);
   void exclusive_queue_declared() { has_exclusive_queues_ = true; }
   // Closes the channel, or the connection if the error says so.
   void fail(ChannelNumber channel, ProtocolError error);
@@ -232,7 +236,8 @@ class ClientConnection : public ShardClient {
   ConnectionIdentity identity_;
   ClientSocket socket_;
   InputBuffer input_;
-  std::unique_ptr<UnfinishedFrame> large_frame_;  // Null unless input_ is large.
+  std::unique_ptr<UnfinishedFrame> large_frame_;  // Null unless input_ and the parts are large.
+  std::size_t part_bytes_ = 0;
   std::shared_ptr<DeliveryWindow> window_ = std::make_shared<DeliveryWindow>();
   std::size_t told_buffered_ = 0, untold_received_ = 0;
   std::size_t unread_deliveries_ = 0;  // So much of the output may be messages.

@@ -1,7 +1,7 @@
 #pragma once
-// Bounds the memory of the large frames that a node's clients have begun. Once they exceed the
-// budget, only the connection that has the *turn* is read. So some frame is always finished, which
-// a memory alarm would prevent.
+// Bounds the memory of the large frames, and of the messages of several frames, that a node's
+// clients have begun. Once they exceed the budget, only the connection that has the *turn* is read.
+// So some frame or message is always finished, which a memory alarm would prevent.
 
 #include <atomic>
 #include <chrono>
@@ -20,7 +20,7 @@ struct UnfinishedFrames {
   bool are_too_large() const { return bytes > budget; }
 };
 
-// The share of one connection, from the time that its frame is large until the frame is handled.
+// The share of one connection, for as long as its unfinished input is large.
 class UnfinishedFrame {
  public:
   using Time = std::chrono::steady_clock::time_point;
@@ -34,7 +34,9 @@ class UnfinishedFrame {
     give_up_turn();
   }
 
+  // A turn ends when the connection has less than it began the turn with.
   void resize(std::uint64_t bytes) {
+    if (bytes < bytes_before_turn_) give_up_turn();
     all_.bytes += bytes - bytes_;
     bytes_ = bytes;
   }
@@ -43,6 +45,7 @@ class UnfinishedFrame {
     if (turn_since_ || !all_.are_too_large()) return true;
     if (all_.is_turn_taken.exchange(true)) return false;
     turn_since_ = now;
+    bytes_before_turn_ = bytes_;
     return true;
   }
   void give_up_turn() {
@@ -58,7 +61,7 @@ class UnfinishedFrame {
 
  private:
   UnfinishedFrames& all_;
-  std::uint64_t bytes_ = 0;
+  std::uint64_t bytes_ = 0, bytes_before_turn_ = 0;
   std::optional<Time> turn_since_;
 };
 

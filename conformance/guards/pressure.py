@@ -52,6 +52,18 @@ def unfinished_packets(place):
     until("the reason in the log", lambda: "does not finish a large frame" in place.broker.log.read_text())
 
 
+@with_settings("large messages of 0-9-1 that are never finished raise no alarm", SMALL_NODE)
+def unfinished_messages(place):
+    with contextlib.suppress(OSError):
+        for channel in range(2, 30):
+            frames = codec.content_frames(channel, {"routing_key": "q"}, {}, bytes(15 * MIB), 131_072)
+            last_frame = frames.rindex(b"\xce\x03") + 1
+            place.amqp.socket.sendall(codec.method_frame(channel, "channel.open") + frames[:last_frame])
+    until("the reason in the log", lambda: "incomplete messages" in place.broker.log.read_text())
+    large_publish(place, "whole").wait(packets.Kind.PUBACK)
+    assert place.peak_memory() < 256 * MIB
+
+
 @in_fresh_vhost("a wrong password is answered after three seconds, and a long name is cut in the log")
 def wrong_passwords(place):
     def over_streams():

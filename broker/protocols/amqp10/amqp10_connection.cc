@@ -220,8 +220,7 @@ void Amqp10Connection::begin_session(std::uint16_t channel, const amqp10::Value&
     return close_with({condition::kResourceLimitExceeded, std::move(error->text)});
   const auto renew_token = std::bind_front(&Amqp10Connection::renew_token, this);
   channels().add(std::make_unique<Amqp10Session>(
-      *this, Amqp10Session::Start{channel, begin, client_frame_size_, renew_token, shard_pin_,
-                                  part_bytes_}));
+      *this, Amqp10Session::Start{channel, begin, client_frame_size_, renew_token, shard_pin_}));
 }
 
 // The sessions end after the answer, which may be sent on one of them.

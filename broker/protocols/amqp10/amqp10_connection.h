@@ -64,8 +64,6 @@ class Amqp10Connection final : public ClientConnection {
   std::optional<std::uint16_t> batching_;  // The channel whose session has had the last frame.
   std::size_t bytes_in_alarm_ = 0;         // See ConnectionLimits::kBytesInAlarm.
   std::optional<Amqp10Error> own_error_;   // For send_close(), which gets only a reply code.
-  // The size of all incomplete messages. Sessions still use it when this class is destroyed.
-  std::shared_ptr<std::size_t> part_bytes_ = std::make_shared<std::size_t>(0);
   // The sessions' links hold it while they wait for a task on this shard. It outlives them.
   std::shared_ptr<const bool> shard_pin_ = std::make_shared<const bool>();
 };

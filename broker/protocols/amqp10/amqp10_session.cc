@@ -19,8 +19,7 @@ Amqp10Session::Amqp10Session(ClientConnection& connection, const Start& start)
       wire_(connection, start.channel, start.begin, start.frame_size),
       delivered_sections_(connection.shard().config().amqp10),
       management_(*this, start.renew_token),
-      shard_pin_(start.shard_pin),
-      part_bytes_(start.part_bytes) {}
+      shard_pin_(start.shard_pin) {}
 
 Amqp10Session::~Amqp10Session() {
   Amqp10Session::before_release();
@@ -115,13 +114,13 @@ bool Amqp10Session::count_part(std::size_t size) {
   constexpr std::size_t kLargestMessages = 4, kLeastBytes = limit::kIncompleteMessages;
   const std::size_t limit =
       std::max(kLeastBytes, kLargestMessages * scope().config().amqp10.max_message_size);
-  if (*part_bytes_ + size > limit) {
+  if (scope().connection().part_bytes() + size > limit) {
     fail(
         {condition::kResourceLimitExceeded,
          fmt::format("the incomplete messages of a connection may have {} bytes together", limit)});
     return false;
   }
-  *part_bytes_ += size;
+  scope().connection().count_part(size);
   return true;
 }
 

@@ -39,7 +39,6 @@ class Amqp10Session final : public ClientChannel {
     std::uint32_t frame_size = 0;  // The largest that the client takes.
     ManagementNode::RenewToken renew_token;
     std::weak_ptr<const bool> shard_pin;
-    std::shared_ptr<std::size_t> part_bytes;  // All sessions of the connection share it.
   };
   // Answers the client's begin.
   Amqp10Session(ClientConnection& connection, const Start& start);
@@ -69,7 +68,7 @@ class Amqp10Session final : public ClientChannel {
   // Counts the bytes of incomplete messages against the limit of the connection. Returns false if
   // they exceed it, which ends this session.
   bool count_part(std::size_t size);
-  void uncount_parts(std::size_t size) { *part_bytes_ -= size; }
+  void uncount_parts(std::size_t size) { scope().connection().uncount_parts(size); }
 
   // ---- errors ----
   // Until the next frame, the errors of the shared layer go to `catcher`. If it is null or returns
@@ -130,7 +129,6 @@ class Amqp10Session final : public ClientChannel {
   LinkDetacher detacher_{*this};
   ManagementLinks management_;
   const std::weak_ptr<const bool> shard_pin_;
-  const std::shared_ptr<std::size_t> part_bytes_;
 
   std::function<bool(const ProtocolError&)> catcher_;
   std::optional<Amqp10Error> due_failure_;

@@ -78,6 +78,18 @@ bool Publisher::begin_another(std::string_view method) {
   return publish.has_value();
 }
 
+void Publisher::take_frame(std::optional<ProtocolError> error, std::size_t size) {
+  if (error) [[unlikely]]
+    return fail(std::move(*error));
+  if (!incoming_.arriving()) {
+    uncount_parts();
+    take_message();
+  } else if (incoming_.envelope().properties) {
+    part_bytes_ += size;
+    client_.connection().count_part(size);
+  }
+}
+
 void Publisher::take_message() {
   if (!router_.finds_known_route(incoming_.envelope())) return check_and_publish();
   router_.add(incoming_.take(), incoming_.envelope().mandatory);

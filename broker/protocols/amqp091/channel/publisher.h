@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <string_view>
+#include <utility>
 
 #include "amqp/methods.h"
 #include "broker/client/client_scope.h"
@@ -27,8 +28,10 @@ class Publisher {
     incoming_.begin(method, publish);
     router_.destination_changes();
   }
-  void on_header(std::string_view payload) { take_frame(incoming_.on_header(payload, rules())); }
-  void on_body(std::string_view payload) { take_frame(incoming_.on_body(payload)); }
+  void on_header(std::string_view payload) {
+    take_frame(incoming_.on_header(payload, rules()), payload.size());
+  }
+  void on_body(std::string_view payload) { take_frame(incoming_.on_body(payload), payload.size()); }
   // Takes the messages that `bytes` begin with, as long as each is three frames of this channel;
   // returns their size. Neighbours that go to the same queues do so together.
   // REQUIRES: !receives_content()
@@ -36,7 +39,10 @@ class Publisher {
   // Checks and routes the message that has arrived. If that leaves questions for a login backend,
   // the message stays, and this has to be called again when they are answered.
   void take_message();
-  void forget_content() { incoming_.reset(); }
+  void forget_content() {
+    uncount_parts();
+    incoming_.reset();
+  }
 
  private:
   IncomingMessage::Rules rules() const {
@@ -46,17 +52,15 @@ class Publisher {
     client_.handles(error.method);
     client_.fail(std::move(error));
   }
-  void take_frame(std::optional<ProtocolError> error) {
-    if (error) [[unlikely]]
-      return fail(std::move(*error));
-    if (!incoming_.arriving()) take_message();
-  }
+  void take_frame(std::optional<ProtocolError> error, std::size_t size);
+  void uncount_parts() { client_.connection().uncount_parts(std::exchange(part_bytes_, 0)); }
   bool begin_another(std::string_view method);
   void check_and_publish();
 
   ClientScope& client_;
   Router& router_;
   IncomingMessage incoming_;
+  std::size_t part_bytes_ = 0;  // So much of the incoming message is in memory.
 };
 
 }  // namespace coney
