@@ -14,6 +14,7 @@ constexpr Activity kMqttActivities[] = {
     {"send exactly once", 3, Activity::kLingers, send_exactly_once},
     {"take over a client id", 3, Activity::kLingers, take_over_client_id},
     {"race for client ids", 2, Activity::kLingers, race_for_client_ids},
+    {"exceed limits", 2, 0, exceed_limits},
     {"leave wills", 2, Activity::kLingers, leave_wills},
     {"retain messages", 2, Activity::kLingers, retain_messages},
     {"race retained messages", 2, Activity::kLingers, race_retained_messages},

@@ -18,6 +18,7 @@ void share_subscription(World& world, Dice& dice);
 void send_exactly_once(World& world, Dice& dice);
 void take_over_client_id(World& world, Dice& dice);
 void race_for_client_ids(World& world, Dice& dice);
+void exceed_limits(World& world, Dice& dice);
 void leave_wills(World& world, Dice& dice);
 void lose_node_of_will(World& world, Dice& dice);
 void cut_off_bystander(World& world, Dice& dice);
