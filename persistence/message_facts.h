@@ -22,6 +22,8 @@ struct MessageFacts {
   std::uint64_t time = 0;  // milliseconds since 1970, 0: none; what it means the queue knows
   DeliveryCounts counts;
   bool redelivered = false;
+  // Only on the way into a queue, and never stored; see broker/shard/transfer.h.
+  bool is_transferred = false;
   // Only of a stream: the message also occupies so many positions in front of its own.
   std::uint32_t further = 0;
 

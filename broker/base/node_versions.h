@@ -31,8 +31,10 @@ inline constexpr std::uint64_t kMqtt = 6;
 inline constexpr std::uint64_t kAmqp10 = 7;
 // Streams store runs and tracking, and answer a StreamCall.
 inline constexpr std::uint64_t kStreams = 8;
+// Queues tell transfers from publishes, and streams take copies of other streams.
+inline constexpr std::uint64_t kTransfers = 9;
 // The version of this program. It must also rise with each new version of StoredMessage.
-inline constexpr std::uint64_t kCurrent = 8;
+inline constexpr std::uint64_t kCurrent = 9;
 
 }  // namespace link_version
 

@@ -46,10 +46,10 @@ class HistoryReplay : public std::enable_shared_from_this<HistoryReplay> {
     if (!next_) left_ = 0;
     answers_ = copies.size();
     for (auto& [queue, messages] : copies) {
-      publish_in_time(shard_, queue, std::move(messages),
-                      [self = shared_from_this()](PublishAnswer) {
-                        if (--self->answers_ == 0) self->look();
-                      });
+      shard_.publish_to(queue, std::move(messages),
+                        in_time(shard_, [self = shared_from_this()](PublishAnswer) {
+                          if (--self->answers_ == 0) self->look();
+                        }));
     }
     if (copies.empty()) look();
   }

@@ -95,13 +95,18 @@ struct QueueCallMail {
   QueueCaller caller;
   QueueCall call;
 };
-// Messages of who is no connection, for one queue, in order: the first that it refuses is the last
-// that it is given. `then` is called on the queue's shard and must not wait there, once what the
-// queue took is as safe as a confirm would say.
+// Marks a request as a transfer; see transfer.h.
+struct Transfer {
+  std::uint64_t redelivered = 0;  // So many of the first messages may have arrived before.
+};
+// Messages for one queue, in order, from a sender that is no connection. A queue without replicas
+// gets nothing behind the first message that it refuses. `then` is called on the queue's shard and
+// must not wait there, once what the queue took is as safe as a confirm would say.
 struct PublishRequestMail {
   QueueId queue;
   std::vector<MessageRef> messages;
   std::function<void(PublishAnswer)> then;
+  std::optional<Transfer> transfer{};
 };
 // A slice of its messages, without taking them. `then` as above.
 struct BrowseMail {

@@ -149,7 +149,10 @@ struct Peer::Posting {
   void operator()(PublishRequestMail&& mail) {
     if (!peer.connected_) return mail.then({});
     const std::uint64_t number = peer.add_call(mail.queue, std::move(mail.then));
-    peer.write(to, PeerRequest{number, mail.queue, std::move(mail.messages)});
+    PeerRequest request{number, mail.queue, std::move(mail.messages)};
+    if (mail.transfer && peer.reads_transfers_)
+      return peer.write(to, PeerTransfer{std::move(request), *mail.transfer});
+    peer.write(to, std::move(request));
   }
   void operator()(DirectReplyQueryMail&& mail) {
     const QueueId none{to, 0, 0};
@@ -354,12 +357,13 @@ struct Peer::Receiving {
     peer.shard_.routes().handle_publish(mail);
   }
   void operator()(PeerCall& call) { peer.ask(from, std::move(call)); }
-  void operator()(PeerRequest& request) {
+  void operator()(PeerTransfer& mail) { (*this)(mail.request, mail.transfer); }
+  void operator()(PeerRequest& request, std::optional<Transfer> transfer = {}) {
     const auto then = [&peer = peer, from = from, number = request.number,
                        session = peer.session_](const PublishAnswer& answer) {
       if (peer.session_ == session) peer.write(from, PeerRequestAnswer{number, answer});
     };
-    handle(PublishRequestMail{request.queue, std::move(request.messages), then});
+    handle(PublishRequestMail{request.queue, std::move(request.messages), then, transfer});
   }
   void operator()(PeerBrowse& browse) {
     const auto then = [&peer = peer, from = from, number = browse.number,
@@ -610,6 +614,7 @@ void Peer::discard(QueueId queue, const QueueAnswer& answer) {
 void Peer::connected(const PeerLinkMail& link) {
   reads_batches_ = links_.versions().has(node_, link_version::kBatches);
   reads_pieces_ = links_.versions().has(node_, link_version::kPieces);
+  reads_transfers_ = links_.versions().has(node_, link_version::kTransfers);
   reads_links_ = links_.versions().has(node_, link_version::kAmqp10);
   connected_ = true;
   shards_ = std::max(link.shards, 1u);

@@ -166,6 +166,10 @@ void visit_parts(auto& fields, Part<PeerRequest> auto& one) {
   fields(one.queue);
   fields(one.messages);
 }
+void visit_parts(auto& fields, Part<PeerTransfer> auto& one) {
+  fields(one.request);
+  fields(one.transfer.redelivered);
+}
 void visit_parts(auto& fields, Part<PeerRequestAnswer> auto& one) {
   fields(one.number);
   fields(one.answer.gone);

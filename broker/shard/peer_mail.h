@@ -33,6 +33,11 @@ struct PeerRequest {
   QueueId queue;
   std::vector<MessageRef> messages;
 };
+// It needs link_version::kTransfers.
+struct PeerTransfer {
+  PeerRequest request;
+  Transfer transfer;
+};
 struct PeerRequestAnswer {
   std::uint64_t number = 0;
   PublishAnswer answer;
@@ -91,13 +96,15 @@ struct PeerBatch {
 
 // The index in this variant identifies the kind of mail on the wire, so new kinds come last.
 // Those from AnnotatedSettleMail on need link_version::kAmqp10.
-using PeerMail = std::variant<
-    PublishMail, SettleMail, StreamCreditMail, ResumeMail, PeerCall, PeerAnswer, DeliverMail,
-    ConfirmMail, PublishCreditMail, ConsumerCancelledMail, DeliveryCredit, DeadLetterMail,
-    DeadLetterArrivedMail, DeadLetterRoomMail, DirectReplyMail, PeerReplyQuery, TransactionMail,
-    PeerPartEnded, PeerRequest, PeerRequestAnswer, PeerBrowse, PeerSlice, PeerPrefetch, GroupMail,
-    PeerBatch<PublishMail>, PeerBatch<DeliverMail>, GroupPiece<std::string_view>, PeerMark,
-    CloseConnectionMail, AnnotatedSettleMail, LinkGrantMail, LinkNoticeMail, PeerRefusal>;
+using PeerMail =
+    std::variant<PublishMail, SettleMail, StreamCreditMail, ResumeMail, PeerCall, PeerAnswer,
+                 DeliverMail, ConfirmMail, PublishCreditMail, ConsumerCancelledMail, DeliveryCredit,
+                 DeadLetterMail, DeadLetterArrivedMail, DeadLetterRoomMail, DirectReplyMail,
+                 PeerReplyQuery, TransactionMail, PeerPartEnded, PeerRequest, PeerRequestAnswer,
+                 PeerBrowse, PeerSlice, PeerPrefetch, GroupMail, PeerBatch<PublishMail>,
+                 PeerBatch<DeliverMail>, GroupPiece<std::string_view>, PeerMark,
+                 CloseConnectionMail, AnnotatedSettleMail, LinkGrantMail, LinkNoticeMail,
+                 PeerRefusal, PeerTransfer>;
 
 void write_peer_mail(PeerWriter& to, const PeerMail& mail);
 // Overloads for the most frequent mail, which avoid constructing a PeerMail.

@@ -9,9 +9,9 @@ namespace coney {
 
 class Shard;
 
-// As Shard::publish_to(), but answers that nothing was taken when a replicated queue has found no
-// majority for 25 seconds. The messages may still arrive afterwards. Call it on the shard's thread.
-void publish_in_time(Shard& shard, QueueId queue, std::vector<MessageRef> messages,
-                     QueueHost::ThenPublished then);
+// Wraps the callback of Shard::publish_to() or transfer(). It answers that nothing was taken when a
+// replicated queue has found no majority for 25 seconds. The messages may still arrive afterwards.
+// Call it on the shard's thread.
+QueueHost::ThenPublished in_time(Shard& shard, QueueHost::ThenPublished then);
 
 }  // namespace coney

@@ -15,19 +15,32 @@ void ShardRequests::handle_request(PublishRequestMail& mail) {
   Queue* queue = queues.find(target);
   if (queues.waiting_mail().must_wait(queue, target))
     return queues.waiting_mail().hold(target, std::move(mail));
-  OpenRequest request{.answer = {.gone = !queue && queues.was_deleted(mail.queue)},
-                      .then = std::move(mail.then)};
-  const PublishId id{.sequence = ++last_request_};
-  for (MessageRef& message : mail.messages) {
-    if (!queue) break;
+  OpenRequest request{.queue = target, .then = std::move(mail.then)};
+  const PublishSequence first = last_sequence_ + 1;
+  last_sequence_ += mail.messages.size();
+  for (std::size_t n = 0; queue && n != mail.messages.size(); ++n) {
+    const MessageFacts facts{.redelivered = mail.transfer && n < mail.transfer->redelivered,
+                             .is_transferred = mail.transfer.has_value()};
     queue->count_publish();
-    const PublishOutcome outcome = queue->publish(std::move(message), id);
+    const PublishOutcome outcome =
+        queue->publish(std::move(mail.messages[n]), {.sequence = first + n}, {}, facts);
     if (outcome == PublishOutcome::kRefused) break;
-    ++request.answer.taken;
+    request.is_stored.push_back(outcome == PublishOutcome::kTaken);
     request.open += outcome == PublishOutcome::kLater ? 1 : 0;
   }
-  if (request.open == 0) return request.then(request.answer);
-  requests_.emplace(id.sequence, std::move(request));
+  if (request.open == 0) return answer(request);
+  requests_.emplace(first, std::move(request));
+}
+
+void ShardRequests::answer(const OpenRequest& request) {
+  ShardQueues& queues = shard_.queues();
+  PublishAnswer answer{.gone = request.is_stored.empty() && !queues.find(request.queue) &&
+                               queues.was_deleted(request.queue)};
+  for (std::uint64_t n = 0; n != request.is_stored.size(); ++n) {
+    if (request.is_stored[n])
+      n == answer.taken ? void(++answer.taken) : answer.also_taken.push_back(n);
+  }
+  request.then(std::move(answer));
 }
 
 // On a single node the target's records reach the log before the answer leaves, so that what the
@@ -41,7 +54,7 @@ void ShardRequests::handle_letter(DeadLetterMail& mail) {
     return queues.waiting_mail().hold(target, std::move(mail));
   if (queue && queue->take_dead_letter(mail)) return;
   const bool awaits_disk = mail.must_arrive && mail.source.valid() && shard_.is_in_cluster();
-  const PublishId id{.sequence = awaits_disk ? ++last_request_ : 0};
+  const PublishId id{.sequence = awaits_disk ? ++last_sequence_ : 0};
   const PublishOutcome outcome = queue ? queue->publish(std::move(mail.message), id, {}, mail.facts)
                                        : PublishOutcome::kRefused;
   if (queue && outcome == PublishOutcome::kRefused && mail.must_arrive) {
@@ -55,21 +68,19 @@ void ShardRequests::handle_letter(DeadLetterMail& mail) {
                                      outcome == PublishOutcome::kTaken);
   }
   const auto then = [this, source = mail.source, position = mail.position,
-                     target](PublishAnswer stored) {
+                     target](const PublishAnswer& stored) {
     shard_.answer_dead_letter(source, position, target, stored.taken != 0);
   };
-  requests_.emplace(id.sequence, OpenRequest{.answer = {.taken = 1}, .open = 1, .then = then});
+  requests_.emplace(id.sequence, OpenRequest{target, {false}, 1, then});
 }
 
 void ShardRequests::confirm(const ConfirmMail& confirm) {
   for (std::uint32_t n = 0; n != confirm.count; ++n) {
-    const auto at = requests_.find(confirm.first.sequence + n);
-    assert(at != requests_.end());
-    OpenRequest& request = at->second;
-    if (!confirm.accepted) request.answer.taken = 0;
-    if (--request.open != 0) continue;
-    request.then(request.answer);
-    requests_.erase(at);
+    const PublishSequence sequence = confirm.first.sequence + n;
+    assert(!requests_.empty() && requests_.begin()->first <= sequence);
+    const auto at = std::prev(requests_.upper_bound(sequence));
+    at->second.is_stored.at(sequence - at->first) = confirm.accepted;
+    if (--at->second.open == 0) answer(requests_.extract(at).mapped());
   }
 }
 

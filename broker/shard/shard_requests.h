@@ -5,7 +5,7 @@
 
 #include <cstdint>
 #include <functional>
-#include <unordered_map>
+#include <map>
 #include <vector>
 
 #include "broker/shard/mail.h"
@@ -21,7 +21,7 @@ class ShardRequests {
   // The mail waits if its queue cannot take it yet.
   void handle_request(PublishRequestMail& mail);
   void handle_letter(DeadLetterMail& mail);
-  // The confirm covers one message of each of several consecutive requests.
+  // The confirm may cover the messages of several consecutive requests.
   // REQUIRES: it names no connection.
   void confirm(const ConfirmMail& confirm);
 
@@ -32,14 +32,17 @@ class ShardRequests {
  private:
   // A request of which some messages are not confirmed yet.
   struct OpenRequest {
-    PublishAnswer answer;
+    QueueId queue;
+    std::vector<bool> is_stored;  // For each message that the queue was given.
     std::uint32_t open = 0;
     std::function<void(PublishAnswer)> then;
   };
 
+  void answer(const OpenRequest& request);
+
   Shard& shard_;
-  std::unordered_map<PublishSequence, OpenRequest> requests_;
-  PublishSequence last_request_ = 0;
+  std::map<PublishSequence, OpenRequest> requests_;  // By the sequence of the first message.
+  PublishSequence last_sequence_ = 0;
   std::vector<DeadLetterArrivedMail> answers_for_storage_;
 };
 

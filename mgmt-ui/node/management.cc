@@ -29,6 +29,7 @@
 #include "broker/shard/server_context.h"
 #include "broker/shard/shard.h"
 #include "broker/shard/shard_connections.h"
+#include "broker/shard/transfer.h"
 #include "broker/topology/topology.h"
 #include "mgmt-ui/base/work/mailbox.h"
 #include "mgmt-ui/base/work/worker.h"
@@ -180,7 +181,8 @@ class Management final : public ServerExtension, private Services, private NodeL
   }
   void post(ShardId shard, Mail mail) override;
   void ask(QueueId queue, QueueCall call, ThenQueue then) override;
-  void publish_to(QueueId queue, std::vector<MessageRef> messages, ThenPublished then) override;
+  void publish_to(QueueId queue, std::vector<MessageRef> messages, Arrival arrival,
+                  ThenPublished then) override;
   void browse(QueueId queue, BrowseCall call, ThenSlice then) override;
   void unacked(ConnectionId connection, ChannelNumber channel, UnackedCall call,
                ThenUnacked then) override;
@@ -613,12 +615,15 @@ void Management::ask(QueueId queue, QueueCall call, ThenQueue then) {
        QueueCallMail{queue, {.then = mailbox_->way_back(std::move(then))}, std::move(call)});
 }
 
-void Management::publish_to(QueueId queue, std::vector<MessageRef> messages, ThenPublished then) {
+void Management::publish_to(QueueId queue, std::vector<MessageRef> messages, Arrival arrival,
+                            ThenPublished then) {
   const bool is_here = node_of(queue.shard) == NodeNumber{};
   Shard* shard = server_->context().shards[is_here ? index_of(queue.shard) : 0];
-  shard->deliver_task([shard, queue, messages = std::move(messages),
+  shard->deliver_task([shard, queue, arrival, messages = std::move(messages),
                        then = mailbox_->way_back(std::move(then))]() mutable {
-    publish_in_time(*shard, queue, std::move(messages), std::move(then));
+    then = in_time(*shard, std::move(then));
+    if (arrival == Arrival::kTransfer) return transfer(*shard, queue, std::move(messages), then);
+    shard->publish_to(queue, std::move(messages), then);
   });
 }
 

@@ -6,6 +6,8 @@
 #include "broker/model/message/amqp10_trailer.h"
 #include "broker/model/message/cc_header.h"
 #include "broker/model/message/message_copy.h"
+#include "broker/model/message/message_draft.h"
+#include "broker/model/message/stored_message.h"
 
 namespace coney {
 namespace {
@@ -14,7 +16,7 @@ using amqp::Array;
 using amqp::Table;
 using amqp::Value;
 
-constexpr std::string_view kDeaths = "x-death";
+constexpr std::string_view kDeaths = "x-death", kReplayed = "replayed";
 
 amqp::PropertyList listed_properties(const Message& message) {
   if (message.header().size() < amqp::kContentHeaderSize) return {};
@@ -94,6 +96,7 @@ std::optional<std::size_t> add_death(Array& deaths, const Message& message,
   const Value* count = entry.find("count");
   const std::int64_t before = count ? count->as_integer().value_or(0) : 0;
   entry.set("count", Value::int64(before < INT64_MAX ? before + 1 : before));
+  entry.erase(kReplayed);
   deaths.erase(at);
   deaths.insert(deaths.begin(), Value::table(std::move(entry)));
   return index;
@@ -214,6 +217,23 @@ MessageRef revived(const Message& dead, const LastDeath& death) {
   return copy.finish();
 }
 
+MessageRef with_cycle_broken(MessageRef message, std::string_view queue) {
+  MessageDraft draft(*message);
+  Array deaths = deaths_in(draft.headers);
+  bool has_changed = false;
+  for (Value& entry : deaths) {
+    Table table = *entry.as_table();
+    if (text_in(table, "reason") == "rejected") break;
+    if (text_in(table, "queue") == queue) continue;
+    table.set(kReplayed, Value::boolean(true));
+    entry = Value::table(std::move(table));
+    has_changed = true;
+  }
+  if (!has_changed) return message;
+  draft.headers.set(kDeaths, Value::array(std::move(deaths)));
+  return message->persistent() ? StoredMessage::as_persistent(draft.finish()) : draft.finish();
+}
+
 std::vector<std::string_view> routing_keys_after_death(const Message& dead, const Death& death) {
   if (death.routing_key) return {dead.routing_key()};
   std::vector<std::string_view> keys = keys_of(dead, listed_properties(dead));
@@ -226,7 +246,7 @@ std::vector<std::string> queues_that_end_cycle(const Message& dead) {
   for (const Value& entry : deaths_in(headers_of(listed_properties(dead)))) {
     const Table& table = *entry.as_table();
     if (text_in(table, "reason") == "rejected") break;
-    queues.emplace_back(text_in(table, "queue"));
+    if (!table.find(kReplayed)) queues.emplace_back(text_in(table, "queue"));
   }
   return queues;
 }

@@ -46,6 +46,11 @@ std::vector<LastDeath> all_deaths(const Message& message);
 // further death is counted.
 MessageRef revived(const Message& dead, const LastDeath& death);
 
+// For a message that an operator puts into `queue`. It may then pass its former queues once more,
+// as after a rejection: their entries in x-death get the field `replayed` until the next death
+// there.
+MessageRef with_cycle_broken(MessageRef message, std::string_view queue);
+
 // What it is routed by: its key and, unless it was given a new one, those of CC and BCC. Views into
 // the message.
 std::vector<std::string_view> routing_keys_after_death(const Message& dead, const Death& death);

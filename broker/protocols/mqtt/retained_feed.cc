@@ -131,7 +131,7 @@ void RetainedFeed::enqueue(QueueId queue, bool keeps_backlog, const RetainedPage
     copies.push_back(with_trailer(*each.message, trailer));
   }
   ++state_->queued_pages;
-  const auto taken = [this, queue, keeps_backlog](PublishAnswer /*answer*/) {
+  const auto taken = [this, queue, keeps_backlog](const PublishAnswer& /*answer*/) {
     keeps_backlog || state_->lookups.empty() ? feed() : await_empty(queue);
   };
   session_.scope().shard().publish_to(queue, std::move(copies),

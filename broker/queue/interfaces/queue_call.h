@@ -174,7 +174,14 @@ struct QueueCaller {
 
 struct PublishAnswer {
   bool gone = false;        // the queue is
-  std::uint64_t taken = 0;  // the first so many; 0 also when the disk or a link has failed
+  std::uint64_t taken = 0;  // The first so many messages are stored.
+  // The ascending indexes of later messages that are stored, because the queue had room again.
+  std::vector<std::uint64_t> also_taken{};
+
+  // A message without a confirm may still arrive after a disk or a link has failed.
+  bool has_taken(std::uint64_t index) const {
+    return index < taken || std::ranges::binary_search(also_taken, index);
+  }
 };
 
 }  // namespace coney

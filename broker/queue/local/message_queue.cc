@@ -35,16 +35,17 @@ PublishOutcome MessageQueue::publish(MessageRef message, const PublishId& id, Bo
   host_.check_thread();
   assert(!replication_);
   if (relay_) [[unlikely]]
-    return relay_->publish(*message, id);
+    return relay_->publish(*message, id, facts.is_transferred);
   if (core_.is_timed() || core_.has_ttl(*message)) [[unlikely]]
     set_time();
   if (core_.refuses(message->body().size())) [[unlikely]] {
     if (host_.tap()) tap_refused(*this, message);
-    core_.refuse(std::move(message));
+    if (!facts.is_transferred) core_.refuse(std::move(message));
     changed();
     return PublishOutcome::kRefused;
   }
-  if (duplicates_ && is_duplicate(*message, core_.level_for(*message))) [[unlikely]] {
+  if (duplicates_ && is_duplicate(*message, core_.level_for(*message)) && !facts.is_transferred)
+      [[unlikely]] {
     if (host_.tap()) tap_duplicate(*this, message);
     return confirm_behind_log(id);
   }

@@ -18,11 +18,12 @@ constexpr std::uint64_t kUntilDiskHasRoom = 2, kUntilBound = 1000;  // Milliseco
 
 // ---- into the queue ----
 
-PublishOutcome MessageRelay::publish(const Message& message, const PublishId& id) {
+PublishOutcome MessageRelay::publish(const Message& message, const PublishId& id,
+                                     bool is_transferred) {
   queue_.set_time();
   const std::uint64_t now = queue_.host().wall_time();
   MessageRef waiting = begin_wait(message, queue_.core().settings().purpose, now);
-  if (!queue_.is_duplicate(*waiting, 0)) {
+  if (!queue_.is_duplicate(*waiting, 0) || is_transferred) {
     let_wait(waiting, now);
   } else if (queue_.host().tap()) {
     tap_duplicate(queue_, waiting);
@@ -103,10 +104,11 @@ void MessageRelay::pass_on(const Exchange& exchange, const QueueDelivery& due) {
   sent_.emplace(number, Sent{due, route.queues.size(), bytes});
   sent_bytes_ += bytes;
   for (const CatalogQueue* target : route.queues) {
-    host.publish_to(target->id, {route.message},
-                    lifetime_.guard([this, number, to = target->record](PublishAnswer answer) {
-                      passed_on(number, to->name, answer.taken != 0);
-                    }));
+    host.publish_to(
+        target->id, {route.message},
+        lifetime_.guard([this, number, to = target->record](const PublishAnswer& answer) {
+          passed_on(number, to->name, answer.taken != 0);
+        }));
   }
 }
 

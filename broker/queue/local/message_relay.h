@@ -21,7 +21,7 @@ class MessageRelay {
   explicit MessageRelay(MessageQueue& queue) : queue_(queue) {}
 
   // Puts a message that is published to the exchange into the queue.
-  PublishOutcome publish(const Message& message, const PublishId& id);
+  PublishOutcome publish(const Message& message, const PublishId& id, bool is_transferred);
   // The time at which pass_on_due() next has work, in milliseconds since 1970.
   std::optional<std::uint64_t> next_due();
   void pass_on_due();

@@ -32,7 +32,7 @@ MessageLeader::Judgement MessageLeader::judge(const PublishRequest& publish) {
   if (queue_.relays() || queue_.core().has_ttl(*message)) queue_.set_time();
   if (queue_.core().refuses(message->body().size())) {
     if (queue_.host().tap()) tap_refused(queue_, message);
-    queue_.core().refuse(std::move(message));
+    if (!publish.facts.is_transferred) queue_.core().refuse(std::move(message));
     queue_.changed();
     return {.refused = true};
   }
@@ -47,7 +47,7 @@ MessageLeader::Judgement MessageLeader::judge(const PublishRequest& publish) {
   queue_.lanes().storage_of(judgement.level);
   horizon_.plan_for(judgement.level);
   const bool takes_room = !queue_.core().will_expire_on_arrival(judgement.level, judgement.facts);
-  judged_ = {0, std::move(message), takes_room};
+  judged_ = {0, std::move(message), takes_room, publish.facts.is_transferred};
   return judgement;
 }
 

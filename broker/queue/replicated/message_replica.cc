@@ -205,6 +205,7 @@ bool MessageReplica::keep(const PublishOperation& publish) {
   QueueLanes& lanes = queue_.lanes();
   const QueueLevel level = level_of(publish.position);
   assert(place_of(publish.position) == lanes.lane_of(level).end());
+  const bool is_transferred = uncommitted_.is_next_transferred();
   // The leader still has the message, and a follower decodes it.
   MessageRef message = uncommitted_.commit(publish.position);
   if (!message) {
@@ -217,7 +218,7 @@ bool MessageReplica::keep(const PublishOperation& publish) {
   }
   if (lanes.keeps_letters(level)) {
     lanes.dead_letters().make_pending().add_committed(std::move(message), publish.facts);
-  } else if (queue_.is_duplicate(*message, level) && replica_.leads()) {
+  } else if (queue_.is_duplicate(*message, level) && replica_.leads() && !is_transferred) {
     if (queue_.host().tap()) tap_duplicate(queue_, message);
     // Followers call is_duplicate() too, so that their filters are current when they become leader.
     queue_.core().place_and_remove(level, std::move(message), publish.facts);

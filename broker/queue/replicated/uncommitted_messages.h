@@ -17,6 +17,7 @@ class UncommittedMessages {
     QueuePosition position = 0;
     MessageRef message;
     bool takes_room = true;  // See QueueCore::will_expire_on_arrival().
+    bool is_transferred = false;
   };
 
   std::uint64_t size() const { return entries_.size(); }
@@ -31,6 +32,7 @@ class UncommittedMessages {
     }
     entries_.push_back(std::move(next));
   }
+  bool is_next_transferred() const { return !entries_.empty() && entries_.front().is_transferred; }
   // Notes that the message at this position is committed. Returns the message, or null if another
   // leader has logged it.
   MessageRef commit(QueuePosition position) {

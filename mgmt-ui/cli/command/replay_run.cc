@@ -28,7 +28,12 @@ Outcome replay_report(const json::value& replay) {
         fmt::format("\nMessages from {} that stay: {} ({})", json::serialize(group.at("origin")),
                     group.at("messages").as_int64(), group.at("obstacle").as_string().c_str());
   }
-  if (replay.at("state") == "finished") return Document{replay, text};
+  if (replay.at("state") == "finished") {
+    const bool has_failed = replay.at("dry_run") == false && replay.at("moved") == 0 &&
+                            !replay.at("staying").as_array().empty();
+    if (has_failed) return Failure{ExitCode::kUnavailable, "Error:\n" + text, replay};
+    return Document{replay, text};
+  }
   if (replay.at("stopped") == "changed")
     text = "The queue has changed since it was listed, so nothing was touched. List it again.";
   const json::value& cause = replay.at(replay.at("stopped") == "" ? "state" : "stopped");

@@ -125,8 +125,8 @@ Reply send(Call& call, const Vhost& vhost, const Exchange& exchange, const Publi
     if (queues.empty()) return respond(json_answer(json::object{{"routed", false}}));
     auto arrival = std::make_shared<Arrival>(queues.size(), std::move(respond));
     for (QueueId queue : queues) {
-      call.services.publish_to(queue, {message},
-                               [arrival](PublishAnswer answer) { arrival->take(answer); });
+      call.services.publish_to(queue, {message}, Services::Arrival::kPublish,
+                               [arrival](const PublishAnswer& answer) { arrival->take(answer); });
     }
   });
 }

@@ -124,7 +124,8 @@ class Services {
   // Messages for a queue, in order. `then` is called on the management's thread once those that it
   // took are safe.
   using ThenPublished = std::function<void(PublishAnswer)>;
-  virtual void publish_to(QueueId, std::vector<MessageRef>, ThenPublished then) {
+  enum class Arrival : std::uint8_t { kPublish, kTransfer };  // See broker/shard/transfer.h.
+  virtual void publish_to(QueueId, std::vector<MessageRef>, Arrival, ThenPublished then) {
     then({.gone = true});
   }
   // Both: `then` is called on the management's thread.

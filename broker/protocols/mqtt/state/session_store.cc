@@ -86,7 +86,7 @@ void SessionStore::release(std::uint64_t nonce, std::optional<SessionRecord> las
       table_.if_alive([this, nonce, last = std::move(last), unrouted = std::move(unrouted)] {
         for (const MessageRef& message : unrouted) {
           for (const CatalogQueue* queue : queues_of_message(shard_, table_.vhost, *message))
-            shard_.publish_to(queue->id, {message}, [](PublishAnswer /*answer*/) {});
+            shard_.publish_to(queue->id, {message}, [](const PublishAnswer& /*answer*/) {});
         }
         end_hold(nonce, last);
       }));

@@ -71,7 +71,7 @@ void Wills::show_delayed(const std::string& client_id, const SessionRecord& reco
                      message = message_of_will(record, 0)](const TopologyAnswer& answer) {
     const CatalogQueue* declared = find_queue_in(shard, vhost, name);
     if (declared && !answer.error && !answer.existed && message)
-      shard.publish_to(declared->id, {message}, [](PublishAnswer /*answer*/) {});
+      shard.publish_to(declared->id, {message}, [](const PublishAnswer& /*answer*/) {});
   };
   submit(shard_, record.will_queue->declaration, shard_.back_here<TopologyAnswer>(fill),
          record.will_queue->client);
@@ -105,7 +105,7 @@ void Wills::send(const SendingPtr& sending) {
     const QueueId queue = find_queue_in(shard_, table_.vhost, name)->id;
     if (!queue.valid() || std::exchange(is_awaited, true)) continue;
     const auto answered = [this, alive = std::weak_ptr(table_.log), sending,
-                           target = name](PublishAnswer answer) {
+                           target = name](const PublishAnswer& answer) {
       if (!alive.expired()) take_answer(sending, target, answer.taken != 0);
     };
     shard_.publish_to(queue, {sending->message}, answered);

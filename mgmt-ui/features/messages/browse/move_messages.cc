@@ -3,6 +3,7 @@
 #include <boost/json.hpp>
 
 #include "amqp/properties.h"
+#include "broker/model/dead_letter/death.h"
 #include "broker/model/exchange/routed_message.h"
 #include "broker/model/message/cc_header.h"
 #include "broker/model/message/message_copy.h"
@@ -61,7 +62,8 @@ MoveRoute route_to_queue(const Call& call, const Vhost& vhost, const Destination
   const CatalogQueue* queue = vhost.find_queue(destination.queue);
   if (!queue) return {.fault = MoveRoute::Fault::kGone};
   if (!may_move_to(call, destination.queue)) return refused_route(call);
-  return {.message = message, .queues = {queue->id}};
+  if (!queue->settings->dead_letter_exchange) return {.message = message, .queues = {queue->id}};
+  return {.message = with_cycle_broken(message, destination.queue), .queues = {queue->id}};
 }
 
 // The copy counts as published anew, so its deaths are no longer the broker's.

@@ -130,10 +130,10 @@ void Mover::publish() {
   for (auto& each : copies) {
     const std::size_t sent = each.second.size();
     services_.publish_to(
-        each.first, std::move(each.second),
+        each.first, std::move(each.second), Services::Arrival::kTransfer,
         [self = shared_from_this(), id = each.first, sent](const PublishAnswer& answer) {
           if (answer.taken < sent) self->outcome_.rejecting.push_back(id);
-          self->waiting_[id].taken = answer.taken;
+          self->waiting_[id].answer = answer;
           if (answer.gone) self->destination_gone_ = true;
           if (--self->answers_ == 0) self->published();
         });
@@ -142,7 +142,7 @@ void Mover::publish() {
 
 bool Mover::has_arrived(const Moving& moving) const {
   return std::ranges::all_of(moving.copies, [this](const Copy& copy) {
-    return copy.index < waiting_.at(copy.queue).taken;
+    return waiting_.at(copy.queue).answer.has_taken(copy.index);
   });
 }
 

@@ -77,7 +77,7 @@ class Mover : public std::enable_shared_from_this<Mover> {
 
   struct Waiting {  // to be published to one queue
     std::vector<MessageRef> messages;
-    std::uint64_t taken = 0;
+    PublishAnswer answer;
   };
   struct Copy {
     QueueId queue;

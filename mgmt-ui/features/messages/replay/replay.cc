@@ -160,7 +160,8 @@ bool Replay::should_move(const BrowsedMessage& browsed) {
   if (!message || (!may_replay(call_, *message, *way) && call_.unanswered.empty())) return false;
   const QueueId target = call_.vhost()->find_queue(origin)->id;
   targets_.try_emplace(target, origin);
-  accepted_ = {.message = revived(*message, way->death), .queues = {target}};
+  accepted_ = {.message = with_cycle_broken(revived(*message, way->death), origin),
+               .queues = {target}};
   return true;
 }
 
@@ -191,7 +192,7 @@ void Replay::move(MessagePlace from) {
 // A target that rejects a message gets no further ones, and the other targets go on. After trouble
 // with the source, the last batch may still be there, so the next attempt begins at the head.
 void Replay::moved(const MoveOutcome& outcome, Clock::time_point began) {
-  moved_ += outcome.moved;
+  moved_ += outcome.moved + outcome.left_meanwhile;
   for (const QueueId queue : outcome.rejecting) obstacles_[targets_[queue]] = "rejected";
   if (outcome.moved != 0 || outcome.stopped.empty()) progress_at_ = Clock::now();
   if (!outcome.stopped.empty() && outcome.rejecting.empty())

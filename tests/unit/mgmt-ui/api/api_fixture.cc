@@ -87,7 +87,8 @@ void ApiTest::ask(QueueId, QueueCall call, ThenQueue then) {
   then(answer_queue_(asked_.back()));
 }
 
-void ApiTest::publish_to(QueueId queue, std::vector<MessageRef> messages, ThenPublished then) {
+void ApiTest::publish_to(QueueId queue, std::vector<MessageRef> messages, Arrival /*arrival*/,
+                         ThenPublished then) {
   const PublishAnswer answer = take_published_(queue, messages.size());
   messages.resize(answer.taken);
   for (MessageRef& each : messages) published_.push_back({queue, std::move(each)});

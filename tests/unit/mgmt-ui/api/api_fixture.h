@@ -83,7 +83,8 @@ class ApiTest : public testing::Test, protected Services {
   void submit(TopologyCommand command, Then then) override;
   void post(ShardId, Mail mail) override;
   void ask(QueueId, QueueCall call, ThenQueue then) override;
-  void publish_to(QueueId queue, std::vector<MessageRef> messages, ThenPublished then) override;
+  void publish_to(QueueId queue, std::vector<MessageRef> messages, Arrival /*arrival*/,
+                  ThenPublished then) override;
   void route(const Vhost& vhost, const Exchange& exchange, const RoutedMessage& message,
              std::vector<QueueId>& queues) override;
   std::span<const AppliedSetting> settings() const override;
