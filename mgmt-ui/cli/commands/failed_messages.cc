@@ -20,7 +20,9 @@ constexpr Option kDryRun{"dry-run", 0, Option::Kind::kFlag},
     kNoWait{"no-wait", 0, Option::Kind::kFlag};
 constexpr Option kListOptions[] = {{"all-vhosts", 0, Option::Kind::kFlag}, {"scan"}, {"before"}};
 constexpr Option kShowOptions[] = {{"limit"}, {"before"}, {"truncate"}};
-constexpr Option kSendOptions[] = {{"to"}, {"edit"}, {"body-file"}, {"rate"}, kDryRun, kNoWait};
+constexpr Option kSendOptions[] = {
+    {"to"},  {"edit"}, {"body-file"}, {"rate"}, {"reset-retries", 0, Option::Kind::kFlag},
+    kDryRun, kNoWait};
 constexpr Option kDiscardOptions[] = {kDryRun, kNoWait};
 
 std::string parameter(std::string_view name, std::string_view value) {
@@ -117,6 +119,7 @@ Outcome send_back(Context& context) {
   if (!edit) return edit.error();
   json::object order = order_of(context);
   order["edit"] = *edit;
+  if (context.arguments.has("reset-retries")) order["reset_retries"] = true;
   return run_replay(context, queue_path(context) + "/send-back", order);
 }
 
@@ -150,7 +153,7 @@ constexpr Command kCommands[] = {
                  "Shows the failed messages of a group, newest first", show_messages, kShowOptions),
     of_selection("send_back_failed_messages",
                  "[--vhost <vhost>] <queue> <selection> [--edit <json>] [--body-file <path>] [--to "
-                 "<queue>] [--rate <messages a second>] [--dry-run] [--no-wait]",
+                 "<queue>] [--reset-retries] [--rate <messages a second>] [--dry-run] [--no-wait]",
                  "Sends failed messages back to the queue where they first failed", send_back,
                  kSendOptions),
     of_selection("discard_failed_messages",

@@ -122,6 +122,9 @@ bool is_error_header(std::string_view name) {
                                          "x-original-routingKey",
                                          "MT-Reason",
                                          "NServiceBus.FailedQ",
+                                         "NServiceBus.FLRetries",
+                                         "NServiceBus.Retries",
+                                         "NServiceBus.Retries.Timestamp",
                                          "NServiceBus.TimeOfFailure"};
   return std::ranges::count(kNames, name) != 0 || name.starts_with("MT-Fault-") ||
          name.starts_with("NServiceBus.ExceptionInfo.");

@@ -189,6 +189,7 @@ std::unique_ptr<InboxTask> read_task(const Call& call, const CatalogQueue& queue
   MessageEdit edit = body.has("edit") ? MessageEdit::read(body.any("edit"), faults) : MessageEdit();
   if (seen && seen->count() > 1 && edit.sets_body())
     faults.report("/edit", "only a single message can get a new body; use replace for a group");
+  if (body.flag("reset_retries", false)) edit.reset_retries();
   const auto to = body.optional_text("to");
   if (to && !call.vhost()->find_queue(*to)) faults.report("/to", "the target queue does not exist");
   if (faults.any()) return nullptr;
@@ -201,8 +202,9 @@ Reply act(Call& call) {
   if (auto refusal = check_move_source(call, queue)) return std::move(*refusal);
   auto body = JsonBody::parse(call.request);
   if (!body) return body.error();
-  Replay::Order order = kDiscards ? read_replay_order(*body, {"selection"})
-                                  : read_replay_order(*body, {"selection", "edit", "to"});
+  Replay::Order order =
+      kDiscards ? read_replay_order(*body, {"selection"})
+                : read_replay_order(*body, {"selection", "edit", "to", "reset_retries"});
   order.discards = kDiscards;
   order.task = read_task(call, *queue, *body);
   return order.task ? start_replay(call, *queue, std::move(order)) : bad_request(body->faults());

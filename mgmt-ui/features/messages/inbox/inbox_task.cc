@@ -68,6 +68,7 @@ void InboxTask::describe(AuditEvent& event) const {
   if (!latest_.cause.empty() && !latest_.cause_quotes_error)
     request["cause"] = json_text(latest_.cause);
   if (!to_.empty()) request["to"] = to_;
+  if (edit_.resets_retries()) request["reset_retries"] = true;
   if (!edit_.is_empty()) request["edit"] = edit_.summary();
   event.add_details = [request](boost::json::object& details) { details["request"] = request; };
 }

@@ -48,6 +48,15 @@ std::string edited_table(std::string_view table, const HeaderChanges& changes) {
   return result;
 }
 
+void add_reset_of_retries(std::string_view headers, HeaderChanges& changes) {
+  const auto has = [headers](std::string_view name) {
+    return !amqp::find_encoded(headers, name).empty();
+  };
+  if (has("task") && header_in(headers, "retries").is_integer())
+    changes.try_emplace("retries", amqp::Value::int64(0));
+  if (has("MT-Redelivery-Count")) changes.try_emplace("MT-Redelivery-Count");
+}
+
 MessageRef rebuilt(const Message& message, const HeaderChanges& changes, const EditedParts& parts) {
   amqp::PropertyList list = property_list_of(message);
   const std::string_view before = list.headers.value_or("");
@@ -168,7 +177,9 @@ MessageRef MessageEdit::apply(const Message& message, bool (*is_obsolete)(std::s
   std::optional<std::string> content = new_content(message);
   if (content ? content->size() > largest_body : replacement_.has_value()) return {};
   HeaderChanges changes = headers_;
-  for (const Header& header : read_headers(property_list_of(message).headers.value_or(""))) {
+  const std::string_view headers = property_list_of(message).headers.value_or("");
+  if (resets_retries_) add_reset_of_retries(headers, changes);
+  for (const Header& header : read_headers(headers)) {
     const auto change = changes.find(header.key);
     if (change != changes.end() && change->second)
       keep_integer_type(*change->second, header.value.tag);

@@ -16,6 +16,9 @@ class MessageEdit {
   // Reads set_headers, remove_headers, and one of replace, body and body_base64.
   static MessageEdit read(const boost::json::value& given, Faults& faults);
 
+  // Celery and MassTransit will count their attempts from zero. That leaves the edit empty.
+  void reset_retries() { resets_retries_ = true; }
+  bool resets_retries() const { return resets_retries_; }
   bool is_empty() const { return headers_.empty() && !body_ && !replacement_; }
   bool sets_body() const { return body_.has_value(); }
   // Names what changes, without any value.
@@ -41,6 +44,7 @@ class MessageEdit {
   HeaderChanges headers_;
   std::optional<std::string> body_;
   std::optional<Replacement> replacement_;
+  bool resets_retries_ = false;
 };
 
 }  // namespace coney::management::inbox

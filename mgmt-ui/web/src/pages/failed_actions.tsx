@@ -80,13 +80,14 @@ function SendBackForm(props: FormProps & { edits?: boolean }): JSX.Element {
   const [to, setTo] = useState('');
   const [rate, setRate] = useState('');
   const [isDry, setDry] = useState(false);
+  const [resets, setResets] = useState(true);
   const action = (): Action => {
     const changes = editText(edit, editableBody(message));
     return {
       method: 'POST',
       path: failedPath(group.vhost, group.queue, 'send-back'),
-      body: objectText([['selection', JSON.stringify(selection)], ['edit', changes], ['to', to && JSON.stringify(to)], ['rate', rate && String(Number(rate))], ['dry_run', isDry && 'true']]),
-      cli: coneyctl('send_back_failed_messages', [group.queue, selection], { p: group.vhost, edit: changes, to, rate, dry_run: isDry }),
+      body: objectText([['selection', JSON.stringify(selection)], ['edit', changes], ['to', to && JSON.stringify(to)], ['rate', rate && String(Number(rate))], ['reset_retries', resets && 'true'], ['dry_run', isDry && 'true']]),
+      cli: coneyctl('send_back_failed_messages', [group.queue, selection], { p: group.vhost, edit: changes, to, rate, reset_retries: resets, dry_run: isDry }),
     };
   };
   return (
@@ -95,6 +96,7 @@ function SendBackForm(props: FormProps & { edits?: boolean }): JSX.Element {
       {props.edits && <EditFields edit={edit} change={(part) => setEdit({ ...edit, ...part })} />}
       <TextField label="Target queue" value={to} set={setTo} required={!!group.obstacle} placeholder={group.obstacle ? '' : group.origin} />
       {!message && <TextField label="Messages per second" type="number" value={rate} set={setRate} hint="Leave empty for no limit." />}
+      <CheckField label="Reset retries" value={resets} set={setResets} hint="Celery and MassTransit then count their attempts from zero." />
       {!message && <CheckField label="Dry run" value={isDry} set={setDry} hint="Only counts the messages." />}
     </ActionForm>
   );
