@@ -1,43 +1,26 @@
 #include "mgmt-ui/features/findings/queue_roles.h"
 
+#include "mgmt-ui/features/findings/queue_names.h"
 #include "mgmt-ui/features/findings/routes.h"
 
 namespace coney::management::findings {
 namespace {
 
-// Spring has no fixed name, MassTransit appends _error and _skipped, and NServiceBus uses "error".
-constexpr std::string_view kErrorWords[] = {"error",  "errors",     "skipped",     "dlq",
-                                            "dead",   "deadletter", "deadletters", "poison",
-                                            "parked", "parkinglot"};
-// These also occur in the names of ordinary events, such as "payment.failed".
-constexpr std::string_view kFailureWords[] = {"failed", "failures", "parking"};
-constexpr std::string_view kDelayWords[] = {"retry",   "retries", "delay",
-                                            "delayed", "wait",    "backoff"};
-
-// Both "orders.error" and "ordersErrorQueue" have the word "error".
-bool has_word(std::string_view name, std::span<const std::string_view> words) {
-  std::string word;
-  const auto end_word = [&] { return std::ranges::count(words, std::exchange(word, {})) != 0; };
-  bool follows_small = false;
-  for (const char letter : name) {
-    const bool is_small = letter >= 'a' && letter <= 'z';
-    const bool is_capital = letter >= 'A' && letter <= 'Z';
-    if (!is_small && (!is_capital || follows_small) && end_word()) return true;
-    if (is_small || is_capital) word += is_small ? letter : static_cast<char>(letter - 'A' + 'a');
-    follows_small = is_small;
-  }
-  return end_word();
-}
-
 // Spring's RepublishMessageRecoverer puts "error." before the routing key by default.
 bool is_bound_for_errors(const CatalogQueue& queue) {
   return std::ranges::any_of(queue.incoming, [](const BindingPtr& binding) {
-    return binding->routing_key.starts_with("error.") || has_word(binding->source, kErrorWords);
+    return binding->routing_key.starts_with("error.") || is_named_for_errors(binding->source);
   });
 }
 
+// Otherwise the queues behind a delay are taken for work queues.
+bool expires_into_failure(const CatalogQueue& queue) {
+  return !is_named_for_waiting(queue.record->name) &&
+         is_named_for_failures(queue.settings->dead_letter_exchange.value_or(""));
+}
+
 bool may_delay(const CatalogQueue& queue) {
-  return queue.settings->message_ttl || has_word(queue.record->name, kDelayWords);
+  return queue.settings->message_ttl || is_named_for_waiting(queue.record->name);
 }
 
 }  // namespace
@@ -46,19 +29,20 @@ QueueRoles::QueueRoles(Services& services, const Catalog& catalog, const Vhost& 
     : services_(services), catalog_(catalog), vhost_(vhost) {
   std::set<std::pair<const Queues*, bool>> routes;
   for (const auto& [name, queue] : vhost.queues) {
-    if (passes_on(*queue)) routes.emplace(&targets_of(*queue), may_delay(*queue));
+    if (passes_on(*queue) && (!may_delay(*queue) || expires_into_failure(*queue)))
+      routes.emplace(&targets_of(*queue), may_delay(*queue));
   }
   for (const auto& [targets, delays] : routes)
-    (delays ? after_delay_ : after_failure_).insert(targets->begin(), targets->end());
+    (delays ? after_expiry_ : after_failure_).insert(targets->begin(), targets->end());
 }
 
 QueueRole QueueRoles::role_of(const CatalogQueue& queue) {
   const bool is_last = !passes_on(queue);
   if (!is_last && may_delay(queue)) return QueueRole::kRetry;
   if (is_last && after_failure_.contains(&queue)) return QueueRole::kDeadLetters;
-  if (has_word(queue.record->name, kErrorWords)) return QueueRole::kDeadLetters;
-  if (is_last && (after_delay_.contains(&queue) || is_bound_for_errors(queue) ||
-                  has_word(queue.record->name, kFailureWords)))
+  if (is_named_for_errors(queue.record->name)) return QueueRole::kDeadLetters;
+  if (is_last && (after_expiry_.contains(&queue) || is_bound_for_errors(queue) ||
+                  is_named_for_failures(queue.record->name)))
     return QueueRole::kDeadLettersUnlessConsumed;
   return QueueRole::kWork;
 }

@@ -31,7 +31,7 @@ class QueueRoles {
   const Catalog& catalog_;
   const Vhost& vhost_;
   std::map<Route, Queues> targets_;
-  Queues after_failure_, after_delay_;
+  Queues after_failure_, after_expiry_;
 };
 
 }  // namespace coney::management::findings

@@ -5,27 +5,15 @@
 #include <cctype>
 
 #include "broker/model/message/message_draft.h"
+#include "mgmt-ui/features/findings/queue_names.h"
 #include "mgmt-ui/features/messages/browse/message_json.h"
 #include "mgmt-ui/features/messages/inbox/error_report.h"
 
 namespace coney::management::inbox {
 namespace {
 
-bool mentions(std::string_view queue, std::initializer_list<std::string_view> words) {
-  std::string lower(queue);
-  for (char& letter : lower)
-    letter = static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
-  return std::ranges::any_of(
-      words, [&lower](std::string_view word) { return lower.find(word) != std::string::npos; });
-}
-
-bool is_named_for_waiting(std::string_view queue) {
-  return mentions(queue, {"retry", "retries", "delay", "wait", "backoff", "schedule"});
-}
-
-bool is_named_for_failures(std::string_view queue) {
-  return mentions(queue, {"dead", "dlq", "dlx", "error", "fail", "parking", "poison", "skipped"});
-}
+using findings::is_named_for_failures;
+using findings::is_named_for_waiting;
 
 bool is_rejection(const LastDeath& death) {
   return death.reason == "rejected" || death.reason == "delivery_limit";
