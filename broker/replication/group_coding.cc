@@ -116,7 +116,7 @@ void visit_parts(auto& fields, Part<PublishRequest> auto& one) {
   fields(one.answered);
   fields(one.message);
   fields(one.facts);
-  if (!fields.at_end()) fields(one.facts.is_transferred);
+  visit_if_set(fields, one.facts.is_transferred);
 }
 void visit_parts(auto& fields, Part<SettleRequest> auto& one) {
   fields(one.sequence);

@@ -59,13 +59,18 @@ void QueueGroup::propose_pending(RaftGroup& group, Milliseconds now) {
   }
 }
 
-QueuePosition QueueGroup::publish(QueueLevel level, PublishOperation publish) {
+QueuePosition& QueueGroup::next_position(QueueLevel level) {
   assert(leads());
   auto next = next_.find(level);
   if (next == next_.end())
     next = next_.emplace(level, std::max(queue_.end(level), lowest_free_[level])).first;
-  publish.position = next->second + publish.facts.further;
-  next->second = publish.position + 1;
+  return next->second;
+}
+
+QueuePosition QueueGroup::publish(QueueLevel level, PublishOperation publish) {
+  QueuePosition& next = next_position(level);
+  publish.position = next + publish.facts.further;
+  next = publish.position + 1;
   log(publish);
   return publish.position;
 }

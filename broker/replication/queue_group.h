@@ -58,6 +58,8 @@ class QueueGroup : public GroupMachine {
   void log(const QueueOperation& operation) { decided_.add(operation); }
   // Assigns a position and logs the operation. The message has that position if it is committed.
   QueuePosition publish(QueueLevel level, PublishOperation publish);
+  // The first position that publish() would assign. The leader may raise it.
+  QueuePosition& next_position(QueueLevel level);
 
   // GroupMachine
   void apply(RaftIndex index, const RaftEntry& entry) override;

@@ -70,6 +70,7 @@ void ShardQueues::apply(const Changes& changes) {
   }
   if (has_deleted_stream)
     shard_.connections().for_each([](ShardClient& client) { client.on_stream_deleted(); });
+  waiting_mail_.follow_copies();
   for (QueueId id : std::exchange(awaiting_changes_, {})) {
     if (Queue* queue = find(id)) queue->retry_dead_letters();
   }

@@ -13,8 +13,8 @@ void ShardRequests::handle_request(PublishRequestMail& mail) {
   ShardQueues& queues = shard_.queues();
   const QueueId target = mail.queue;
   Queue* queue = queues.find(target);
-  if (queues.waiting_mail().must_wait(queue, target))
-    return queues.waiting_mail().hold(target, std::move(mail));
+  if (queues.waiting_mail().must_message_wait(queue, target))
+    return queues.waiting_mail().hold_message(target, std::move(mail));
   OpenRequest request{.queue = target, .then = std::move(mail.then)};
   const PublishSequence first = last_sequence_ + 1;
   last_sequence_ += mail.messages.size();
@@ -50,8 +50,8 @@ void ShardRequests::handle_letter(DeadLetterMail& mail) {
   ShardQueues& queues = shard_.queues();
   const QueueId target = mail.queue;
   Queue* queue = queues.find(target);
-  if (queues.waiting_mail().must_wait(queue, target))
-    return queues.waiting_mail().hold(target, std::move(mail));
+  if (queues.waiting_mail().must_message_wait(queue, target))
+    return queues.waiting_mail().hold_message(target, std::move(mail));
   if (queue && queue->take_dead_letter(mail)) return;
   const bool awaits_disk = mail.must_arrive && mail.source.valid() && shard_.is_in_cluster();
   const PublishId id{.sequence = awaits_disk ? ++last_sequence_ : 0};

@@ -18,11 +18,11 @@ ShardRoutes::ShardRoutes(Shard& shard, const ShardConnections& connections, Shar
                          Outbox& outbox)
     : shard_(shard), id_(shard.id()), connections_(connections), queues_(queues), outbox_(outbox) {}
 
-// A queue on this shard is also reached by mail while it does not serve.
+// A queue on this shard is also reached by mail while its messages have to wait.
 bool ShardRoutes::goes_by_mail(QueueId id) {
   if (id.shard != id_) return true;
   const Queue* queue = queues_.find(id);
-  return queue && !queue->serves();
+  return queue && queues_.waiting_mail().must_message_wait(queue, id);
 }
 
 // REQUIRES: queue.behind()
@@ -85,8 +85,8 @@ Pace ShardRoutes::publish_here(Queue& queue, MessageBatch& messages, const Publi
 void ShardRoutes::handle_publish(PublishMail& mail) {
   const QueueId id = mail.queue;
   Queue* queue = queues_.find(id);
-  if (queues_.waiting_mail().must_wait(queue, id))
-    return queues_.waiting_mail().hold(id, std::move(mail));
+  if (queues_.waiting_mail().must_message_wait(queue, id))
+    return queues_.waiting_mail().hold_message(id, std::move(mail));
   Pace pace = Pace::kFree;
   if (queue) {
     pace = publish_here(*queue, mail.messages, mail.id, mail.body,

@@ -3,6 +3,7 @@
 #include <cassert>
 
 #include "broker/shard/shard.h"
+#include "broker/topology/definitions/secret_parameters.h"
 
 namespace coney {
 namespace {
@@ -31,6 +32,31 @@ void WaitingMail::hold(QueueId queue, Mail mail) {
   shard_.run_after(std::chrono::milliseconds(*patience), [this, queue] { time_out(queue); });
 }
 
+bool WaitingMail::is_being_copied(const Queue& queue) const {
+  const QueueRecord& record = queue.record();
+  return record.type == "stream" && shard_.catalog().global_parameters().contains(
+                                        copied_stream_parameter(record.vhost, record.name));
+}
+
+void WaitingMail::hold_message(QueueId queue, Mail mail) {
+  const Queue* known = queues_.find(queue);
+  if (!known || !has_copied_streams_ || !is_being_copied(*known))
+    return hold(queue, std::move(mail));
+  // The log does not keep a shared body for so long.
+  if (auto* publish = std::get_if<PublishMail>(&mail)) publish->body = {};
+  if (for_copied_.hold(queue, {std::move(mail)})) watch_memory(queue);
+}
+
+void WaitingMail::follow_copies() {
+  const auto& parameters = shard_.catalog().global_parameters();
+  const auto first = parameters.lower_bound(std::string(kCopiedStreamPrefix));
+  has_copied_streams_ = first != parameters.end() && first->first.starts_with(kCopiedStreamPrefix);
+  for (const QueueId id : for_copied_.addressees()) {
+    if (const Queue* queue = queues_.find(id); queue && is_being_copied(*queue)) continue;
+    for (Held& each : for_copied_.take(id)) shard_.handle(each.mail);
+  }
+}
+
 // The queue never appears if its node has abandoned the declaration although the other nodes have
 // committed it.
 void WaitingMail::hold_for_new_queue(QueueId queue, Mail mail) {
@@ -49,19 +75,20 @@ void WaitingMail::watch_memory(QueueId queue) {
   shard_.run_after(std::chrono::seconds(10), [this, queue] {
     watched_.erase(queue);
     const Queue* known = queues_.find(queue);
-    if (!known || known->serves()) return;
+    if (!known || !must_message_wait(known, queue)) return;
     watch_memory(queue);
-    if (known->state() == QueueState::kLeaderless && shard_.has_memory_alarm())
-      refuse_publishes(queue);
+    if (!shard_.has_memory_alarm()) return;
+    refuse_publishes(for_copied_, queue);
+    if (known->state() == QueueState::kLeaderless) refuse_publishes(for_known_, queue);
   });
 }
 
-void WaitingMail::refuse_publishes(QueueId queue) {
+void WaitingMail::refuse_publishes(EarlyMail<QueueId, Held>& from, QueueId queue) {
   const auto wants_answer = [](const Held& each) {
     const auto* publish = std::get_if<PublishMail>(&each.mail);
     return publish && publish->id.sequence != 0;
   };
-  for (const Held& each : for_known_.take_if(queue, wants_answer)) {
+  for (const Held& each : from.take_if(queue, wants_answer)) {
     const auto& [to, messages, id, body] = std::get<PublishMail>(each.mail);
     shard_.post(id.connection.shard,
                 ConfirmMail{id, messages.size(), false, QueueRefusal::kUnavailable, queue});
@@ -81,6 +108,7 @@ void WaitingMail::release_for_new_queues() {
 }
 
 void WaitingMail::bounce(QueueId queue) {
+  for (Held& each : for_copied_.take(queue)) shard_.post(shard_.id(), std::move(each.mail));
   for (Held& each : for_known_.take(queue)) shard_.post(shard_.id(), std::move(each.mail));
 }
 

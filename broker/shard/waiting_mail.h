@@ -26,6 +26,14 @@ class WaitingMail {
   // REQUIRES: must_wait()
   void hold(QueueId queue, Mail mail);
 
+  // The same two for mail with messages, which also waits while a stream is copied from RabbitMQ.
+  bool must_message_wait(const Queue* queue, QueueId id) const {
+    return must_wait(queue, id) || (has_copied_streams_ && queue && is_being_copied(*queue));
+  }
+  void hold_message(QueueId queue, Mail mail);
+  // The catalog has changed.
+  void follow_copies();
+
   // The queue serves again: its mail is handled now.
   void release(QueueId queue);
   // The topology has changed: mail for the queues that now exist is handled.
@@ -40,14 +48,16 @@ class WaitingMail {
   };
 
   void hold_for_new_queue(QueueId queue, Mail mail);
+  bool is_being_copied(const Queue& queue) const;
   void time_out(QueueId queue);
   void watch_memory(QueueId queue);
-  void refuse_publishes(QueueId queue);
+  void refuse_publishes(EarlyMail<QueueId, Held>& from, QueueId queue);
 
   Shard& shard_;
   const QueueTable& queues_;
-  EarlyMail<QueueId, Held> for_known_;
+  EarlyMail<QueueId, Held> for_known_, for_copied_;
   EarlyMail<QueueId, Mail> for_new_;
+  bool has_copied_streams_ = false;
   std::set<QueueId> watched_;
   QueueId given_up_;  // Set while the mail for a queue that never appeared is being handled.
 };

@@ -1,8 +1,8 @@
 #include "broker/topology/change_events.h"
 
 #include "broker/model/policy/policy_target.h"
+#include "broker/topology/definitions/secret_parameters.h"
 #include "broker/topology/parameter_component.h"
-#include "broker/topology/secret_parameters.h"
 
 namespace coney {
 namespace {

@@ -28,6 +28,7 @@ constexpr std::array kStreamOptions{StreamOptionRow{"max-length-bytes", true},
                                     StreamOptionRow{"max-age", false},
                                     StreamOptionRow{"stream-max-segment-size-bytes", true},
                                     StreamOptionRow{"initial-cluster-size", true},
+                                    StreamOptionRow{"stream-initial-offset", true},
                                     StreamOptionRow{kLocatorOption, false},
                                     StreamOptionRow{"stream-filter-size-bytes", true}};
 

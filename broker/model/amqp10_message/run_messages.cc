@@ -7,6 +7,7 @@
 #include "broker/model/amqp10_message/annotation_names.h"
 #include "broker/model/amqp10_message/mended_message.h"
 #include "broker/model/amqp10_message/published_sections.h"
+#include "broker/model/message/message_draft.h"
 #include "broker/model/message/stream_run.h"
 #include "protocols/stream/compression.h"
 
@@ -44,6 +45,22 @@ bool has_messages(std::string_view contents, std::uint16_t count) {
 std::optional<std::string_view> as_short_name(const std::optional<amqp10::Value>& value) {
   const std::optional<std::string_view> text = value ? value->as_text() : std::nullopt;
   return text && text->size() <= UINT8_MAX ? text : std::nullopt;
+}
+
+// RabbitMQ 3.10 stores two properties of 0-9-1 as application properties.
+MessageRef with_former_properties(const Message& message) {
+  MessageDraft draft(message);
+  const std::string_view headers = draft.properties.headers.value_or("");
+  const amqp::Value type = header_in(headers, "x-basic-type"),
+                    app_id = header_in(headers, "x-basic-app-id");
+  const auto take = [&draft](std::string_view key, const amqp::Value& value, auto& property) {
+    if (!value.as_string() || value.as_string()->size() > UINT8_MAX) return;
+    property = *value.as_string();
+    draft.headers.erase(key);
+  };
+  take("x-basic-type", type, draft.properties.type);
+  take("x-basic-app-id", app_id, draft.properties.app_id);
+  return draft.finish();
 }
 
 class RunUnpacker {
@@ -86,8 +103,10 @@ class RunUnpacker {
     std::optional<std::string_view> key = as_short_name(annotations.find(annotation::kRoutingKey));
     const std::optional<amqp10::Value> copies = annotations.find(annotation::kCc);
     if (!key && copies) key = as_short_name(copies->items().next());
-    return sections_.make(as_short_name(annotations.find(annotation::kExchange)).value_or(""),
-                          key.value_or(stream_));
+    MessageRef message = sections_.make(
+        as_short_name(annotations.find(annotation::kExchange)).value_or(""), key.value_or(stream_));
+    if (message->header().find("x-basic-") == std::string_view::npos) return message;
+    return with_former_properties(*message);
   }
 
   MessageRef as_bytes(std::string_view body) const {

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "broker/model/arguments/max_age.h"
+#include "broker/model/arguments/stream_reading.h"
 
 namespace coney {
 namespace {
@@ -59,6 +60,12 @@ Reason max_age(const Value& v, const Table&) {
   if (auto reason = check_text(v)) return reason;
   if (!parse_max_age(*v.as_string())) return "invalid_max_age";
   return std::nullopt;
+}
+
+Reason initial_offset(const Value& v, const Table&) {
+  if (auto reason = check_non_negative(v)) return reason;
+  if (static_cast<std::uint64_t>(*v.as_integer()) <= kHighestGivenOffset) return std::nullopt;
+  return fmt::format("{{value_too_large,{}}}", *v.as_integer());
 }
 
 Reason leader_locator(const Value& v, const Table&) {
@@ -140,6 +147,8 @@ constexpr QueueArgumentRow kRows[] = {
      integer<&QueueSettings::max_segment_bytes>},
     {"x-stream-filter-size-bytes", kStream, anything,
      integer<&QueueSettings::filter_bytes>},
+    {"x-stream-initial-offset", kStream, initial_offset,
+     integer<&QueueSettings::initial_offset>},
     {"x-initial-cluster-size", kStream, alone<check_positive>, nullptr},
     {"x-queue-leader-locator", kEvery, leader_locator, nullptr},
     {"x-queue-master-locator", kClassic, anything, nullptr},

@@ -47,6 +47,7 @@ struct QueueSettings {
   std::optional<std::int64_t> max_age;
   std::optional<std::int64_t> max_segment_bytes;
   std::optional<std::int64_t> filter_bytes;
+  std::int64_t initial_offset = 0;
 
   std::optional<Deduplication> deduplication;
   QueuePurpose purpose = QueuePurpose::kClients;

@@ -10,6 +10,9 @@
 
 namespace coney {
 
+// For a first or a copied offset. The highest byte of a position is its level.
+inline constexpr std::uint64_t kHighestGivenOffset = std::uint64_t{1} << 55;
+
 struct StreamStart {
   enum class Kind : std::uint8_t {
     kFirst,   // the oldest message that there is
@@ -26,12 +29,16 @@ struct StreamStart {
 
 // Messages are told apart by their header x-stream-filter-value, a long string.
 struct StreamFilter {
+  // The value of messages that were copied from a broker which does not tell their true values.
+  static constexpr std::string_view kUnknownValue = "amq.unknown";
+
   std::vector<std::string> values;  // empty: everything is wanted
   bool match_unfiltered = false;    // messages without a value are wanted as well
 
   bool active() const { return !values.empty(); }
   bool wants(std::optional<std::string_view> value) const {
     if (!value) return match_unfiltered;
+    if (*value == kUnknownValue) return true;
     for (const std::string& each : values) {
       if (each == *value) return true;
     }

@@ -45,6 +45,10 @@ struct StreamRun {
   static std::optional<StreamRun> of(const Message& message) {
     return message.trailer().starts_with(kTag) ? read(message.trailer()) : std::nullopt;
   }
+  // A *gap* is a run without a body. It fills the offsets that have no message in a copied stream,
+  // so that the storage can still take a missing position for damage.
+  static MessageRef gap(std::uint32_t offsets) { return StreamRun{offsets, 1}.builder(0).finish(); }
+  static bool is_gap(const Message& message) { return message.body().empty() && of(message); }
   // REQUIRES: `body` is `entries` whole entries with `messages` messages, and none is empty.
   MessageRef with_body(std::string_view body) const;
   // The same for a body of this size that the caller appends in parts.

@@ -52,9 +52,19 @@ struct ActivateGroup {
 // Gives `leader`, `replicas` and `is_read_here` at once, as this node sees them, or kNoLeader.
 struct LocateStream {};
 
+// Adds what another broker's stream has at the offsets [from, next). It needs
+// link_version::kTransfers, and may be repeated. `value` is the offset up to which the copy is
+// complete, which is `next` unless the part does not fit there. The status is kInUse while another
+// part is being stored, and kNotEmpty if the stream has its own messages at these offsets.
+struct CopyEntries {
+  QueuePosition from = 0, next = 0;
+  std::vector<StreamMessage> entries{};  // Ascending runs.
+  std::vector<TrackedValue> offsets{}, publishers{};
+};
+
 struct StreamCall {
   std::variant<ReadEntries, FindStart, QueryTracked, StoreOffset, InspectStream, ActivateGroup,
-               LocateStream>
+               LocateStream, CopyEntries>
       what;
 };
 

@@ -43,6 +43,7 @@ FilterSummary::FilterSummary(const StreamPage& page) {
 void FilterSummary::add(std::optional<std::string_view> value) {
   if (!value || value->empty()) has_unfiltered_ = true;
   if (!value) return;
+  if (*value == StreamFilter::kUnknownValue) return bits_.fill(UINT64_MAX);
   for_each_bit(*value, [this](std::uint64_t hash) {
     bits_[hash / 64 % bits_.size()] |= std::uint64_t{1} << hash % 64;
   });

@@ -73,7 +73,7 @@ void RunPublisher::track(const TrackOperation& operation) {
 }
 
 void RunPublisher::when_confirmed(std::function<void()> then) {
-  assert(!stream_.replica() && has_unconfirmed());
+  assert(!stream_.replica());
   unconfirmed_runs_.push_back({.end = stream_.core().end(), .then = std::move(then)});
 }
 

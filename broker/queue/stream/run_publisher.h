@@ -27,7 +27,7 @@ class RunPublisher {
   // Confirms the runs in front of the offset `end`.
   void confirm_until(QueuePosition end);
   bool has_unconfirmed() const { return !unconfirmed_runs_.empty(); }
-  // Calls `then` once all runs so far are confirmed. REQUIRES: has_unconfirmed()
+  // Calls `then` from the confirm_until() that covers all messages so far.
   void when_confirmed(std::function<void()> then);
 
   // ---- on the leader; see LeaderQueue ----

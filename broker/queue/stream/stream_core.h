@@ -60,6 +60,8 @@ class StreamSink {
   }
   // Asks for StreamCore::take_due_reads().
   virtual void read_is_due() {}
+  // The offset that the first message will get.
+  virtual QueuePosition initial_offset() const { return 0; }
 };
 
 using ReadNumber = std::uint64_t;

@@ -3,6 +3,7 @@
 #include <cassert>
 #include <utility>
 
+#include "broker/model/message/stream_run.h"
 #include "broker/queue/stream/stream_core.h"
 
 namespace coney {
@@ -43,7 +44,7 @@ bool StreamCore::collect(Consumer& consumer, const StreamPage& page) {
       sink_.count_scan(work_of_look(consumer.filter));
     }
     consumer.next = each.offset + 1;
-    if (!consumer.wants(each)) continue;
+    if (!consumer.wants(each) || StreamRun::is_gap(*each.message)) continue;
     read.bytes += each.message->size();
     read.entries.push_back(each);
   }
@@ -68,6 +69,7 @@ std::optional<StreamAnswer> StreamCore::end_read(ReadNumber number) {
   Read& read = *consumer.read;
   if (!read.only_looks()) return StreamAnswer{extent(), std::move(read.entries), consumer.next};
   if (!read.is_due) return std::nullopt;
+  if (end_ == 0) return StreamAnswer{extent(), {}, sink_.initial_offset()};
   if (read.entries.empty()) return StreamAnswer{extent(), {}, std::min(consumer.next, end_)};
   return StreamAnswer{extent(), {}, read.entries.front().first(), read.entries.front().time};
 }

@@ -11,6 +11,8 @@ namespace coney {
 
 StreamLeader::Judgement StreamLeader::judge(const PublishRequest& publish) {
   stream_.count_publish();
+  if (stream_.core().end() == 0) [[unlikely]]
+    stream_.importer().begin_at(stream_.initial_offset());
   const std::uint64_t now =
       StreamCore::time_after(stream_.core().last_time(), stream_.host().wall_time());
   last_time_ = StreamCore::time_after(last_time_, now);
@@ -28,6 +30,7 @@ void StreamLeader::resign() {
   for (const ConsumerKey& key : stream_.core().consumers()) stream_.end_subscription(key);
   consumers_.clear();
   stream_.publisher().forget_uncommitted_ids();
+  stream_.importer().resign();
 }
 
 void StreamLeader::attach(const ProxyId& proxy, const AttachRequest& request) {

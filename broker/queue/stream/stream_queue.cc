@@ -12,7 +12,8 @@ StreamQueue::StreamQueue(QueueHost& host, QueueJournal& journal, PageCache& page
                          StoredQueueId stored_id, ReplicaPlacement place)
     : Queue(host, journal, id, std::move(record), stored_id),
       core_(*this),
-      runs_(host, pages, id, record_) {
+      runs_(host, pages, id, record_),
+      initial_offset_(static_cast<QueuePosition>(settings->initial_offset)) {
   if (place.links) join_group(std::move(place));
   if (logs()) {
     storage_ = std::make_unique<StreamStorage>(journal, pages, core_, id, stored_id,
@@ -36,6 +37,8 @@ PublishOutcome StreamQueue::publish(MessageRef message, const PublishId& id, Bod
                                     const MessageFacts&) {
   host_.check_thread();
   touched();
+  if (core_.end() == 0) [[unlikely]]
+    importer_.begin_at(initial_offset());
   if (const auto run = StreamRun::of(*message)) [[unlikely]]
     return publisher_.publish(message, *run, id);
   core_.append(std::move(message), host_.wall_time());

@@ -16,6 +16,7 @@
 #include "broker/queue/stream/run_pages.h"
 #include "broker/queue/stream/run_publisher.h"
 #include "broker/queue/stream/stream_core.h"
+#include "broker/queue/stream/stream_importer.h"
 #include "broker/queue/stream/stream_leader.h"
 #include "broker/queue/stream/stream_machine.h"
 #include "broker/queue/stream/stream_storage.h"
@@ -74,6 +75,10 @@ class StreamQueue final : public Queue, public StoredQueue, private StreamSink {
   StreamLeader& leader() { return leader_; }
   StreamTrimmer& trimmer() { return trimmer_; }
   RunPublisher& publisher() { return publisher_; }
+  StreamImporter& importer() { return importer_; }
+  QueuePosition initial_offset() const override {
+    return std::max(initial_offset_, importer_.copied_end());
+  }
   Lifetime& lifetime() { return lifetime_; }
   // Makes the stored messages readable, confirms their runs, and applies retention.
   void commit();
@@ -123,6 +128,9 @@ class StreamQueue final : public Queue, public StoredQueue, private StreamSink {
   std::optional<QueueAnswer> answer(const StoreOffset& call, QueueCaller&& caller);
   std::optional<QueueAnswer> answer(const InspectStream& call, QueueCaller&& caller);
   std::optional<QueueAnswer> answer(const ActivateGroup& call, QueueCaller&& caller);
+  std::optional<QueueAnswer> answer(const CopyEntries& call, QueueCaller&& caller) {
+    return importer_.take(call, std::move(caller));
+  }
   static std::optional<QueueAnswer> answer(const LocateStream& call, QueueCaller&& caller);
 
   void join_group(ReplicaPlacement place);
@@ -137,6 +145,8 @@ class StreamQueue final : public Queue, public StoredQueue, private StreamSink {
 
   const RunPages runs_;
   RunPublisher publisher_{*this};
+  StreamImporter importer_{*this};
+  const QueuePosition initial_offset_;
   WaitingReads reads_{*this};
   ConsumerGroups groups_;
   std::size_t readers_ = 0;  // The subscriptions of StreamReaders.

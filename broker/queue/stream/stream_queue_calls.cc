@@ -70,6 +70,7 @@ std::optional<QueueAnswer> StreamQueue::answer(const InspectStream& /*call*/,
                       .offsets = core_.tracking().all(Tracked::kOffset),
                       .publishers = core_.tracking().all(Tracked::kPublishingId),
                       .members = groups_.members()};
+  std::erase_if(answer.publishers, StreamImporter::is_mark);
   for (GroupMember& member : answer.members) member.client = leader_.client_of(member.client);
   return answer_with(std::move(answer));
 }

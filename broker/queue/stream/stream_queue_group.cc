@@ -16,7 +16,7 @@ void StreamQueue::join_group(ReplicaPlacement place) {
 // Writes in progress must finish first. Publishers are paused, or there would always be new writes.
 bool StreamQueue::may_be_replicated() {
   if (state() == QueueState::kRecovering) return false;
-  if (storage_->is_settled()) return true;
+  if (storage_->is_settled() && !importer_.is_busy()) return true;
   set_state(QueueState::kConverting);
   return false;
 }

@@ -48,6 +48,13 @@ void visit_parts(auto& fields, Part<ActivateGroup> auto& one) {
   fields(one.name);
 }
 void visit_parts(auto& /*fields*/, Part<LocateStream> auto& /*one*/) {}
+void visit_parts(auto& fields, Part<CopyEntries> auto& one) {
+  fields(one.from);
+  fields(one.next);
+  fields(one.entries);
+  fields(one.offsets);
+  fields(one.publishers);
+}
 void visit_parts(auto& fields, Part<StreamCall> auto& one) {
   fields(one.what);
 }

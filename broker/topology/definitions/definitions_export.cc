@@ -13,6 +13,7 @@
 #include "broker/topology/definitions/argument_json.h"
 #include "broker/topology/definitions/policy_json.h"
 #include "broker/topology/definitions/record_json.h"
+#include "broker/topology/definitions/secret_parameters.h"
 
 namespace coney {
 namespace {
@@ -248,9 +249,11 @@ Section global_parameters(const DefinitionRecords& all, const std::string& clust
           [&records, cluster_name](std::size_t n) {
             if (n == records.size())
               return json::object{{"name", "cluster_name"}, {"value", cluster_name}};
-            // Another cluster that imports the file must not take this cluster's id.
-            return records[n]->name == "internal_cluster_id" ? json::object()
-                                                             : to_json(*records[n]);
+            // Another cluster that imports the file must not take this cluster's id or its move.
+            const std::string& name = records[n]->name;
+            return name == "internal_cluster_id" || name.starts_with(kMoveParameter)
+                       ? json::object()
+                       : to_json(*records[n]);
           }};
 }
 

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "broker/access/login/http/http_client.h"
-#include "broker/topology/secret_parameters.h"
+#include "broker/topology/definitions/secret_parameters.h"
 
 namespace coney::management::alerts {
 

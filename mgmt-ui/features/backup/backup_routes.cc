@@ -1,6 +1,6 @@
 // The state and the schedule of backups, and the steps by which a backup of the cluster is
 // collected.
-#include "broker/topology/secret_parameters.h"
+#include "broker/topology/definitions/secret_parameters.h"
 #include "mgmt-ui/base/body/json_body.h"
 #include "mgmt-ui/features/audit/shared_records.h"
 #include "mgmt-ui/features/audit/stored_answers.h"

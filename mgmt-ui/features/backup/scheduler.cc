@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "broker/services/duty.h"
-#include "broker/topology/secret_parameters.h"
+#include "broker/topology/definitions/secret_parameters.h"
 #include "mgmt-ui/features/audit/shared_records.h"
 #include "mgmt-ui/features/backup/status.h"
 

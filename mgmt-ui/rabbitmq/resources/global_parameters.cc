@@ -1,6 +1,6 @@
 #include <boost/json.hpp>
 
-#include "broker/topology/secret_parameters.h"
+#include "broker/topology/definitions/secret_parameters.h"
 #include "mgmt-ui/base/body/json_body.h"
 #include "mgmt-ui/http/listing/listing.h"
 #include "mgmt-ui/rabbitmq/resources/resources.h"

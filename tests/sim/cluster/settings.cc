@@ -70,6 +70,7 @@ const Values& values_of(std::string_view key) {
       {"quorum-initial-group-size", numbers({1, 3, 5})},
       {"single-active-consumer", {Value::boolean(true)}},
       {"stream-filter-size-bytes", numbers({32})},
+      {"stream-initial-offset", {}},
       {"stream-max-segment-size-bytes", numbers({16384})},
       {"target-group-size", numbers({3})},
   };

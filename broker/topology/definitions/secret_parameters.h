@@ -1,0 +1,29 @@
+#pragma once
+// The global parameters that hold Coney's own secrets. Only administrators may read or change
+// them, and no event has their values. Pure.
+
+#include <string>
+#include <string_view>
+
+namespace coney {
+
+inline constexpr std::string_view kAlertTargetPrefix = "coney.alert_target.";
+// It names a directory to which the nodes write all messages.
+inline constexpr std::string_view kBackupScheduleParameter = "coney.backup_schedule";
+
+// The move from RabbitMQ, with its login. No export has the parameters that begin with this name.
+inline constexpr std::string_view kMoveParameter = "coney.move_in";
+inline constexpr std::string_view kCopiedStreamPrefix = "coney.move_in.stream.";
+
+// While this parameter exists, the stream's publishers wait.
+inline std::string copied_stream_parameter(const std::string& vhost, const std::string& stream) {
+  return std::string(kCopiedStreamPrefix) + std::to_string(vhost.size()) + "." + vhost + "." +
+         stream;
+}
+
+inline bool is_secret_parameter(std::string_view name) {
+  return name.starts_with(kAlertTargetPrefix) || name == kBackupScheduleParameter ||
+         name.starts_with(kMoveParameter);
+}
+
+}  // namespace coney
