@@ -18,6 +18,7 @@ coney_batch(coney_broker topology PRECOMPILED topology model/exchange model/trac
 coney_batch(coney_broker cluster PRECOMPILED cluster)
 coney_batch(coney_broker sockets base/transport bridge model/auth access/login access/login/backend base/pattern
   base services)
+coney_batch(coney_broker move OPTIMISE 1 PARSERS bridge/move)
 coney_batch(coney_broker websocket OPTIMISE 1 PARSERS base/websocket)
 coney_batch(coney_broker server OPTIMISE 1 server topology/definitions model/policy model/arguments)
 coney_batch(coney_broker backends OPTIMISE 1 PARSERS access/login/http access/login/ldap access/login/oauth

@@ -1,6 +1,7 @@
 #include "broker/bridge/amqp10_client.h"
 
 #include <algorithm>
+#include <cassert>
 #include <type_traits>
 
 namespace coney {
@@ -236,6 +237,7 @@ void Amqp10Client::on(const amqp10::Attach& attach) {
       return complain({amqp10::condition::kIllegalState, "an attach answers no request"});
     link->on(attach);
     if (step_ == Step::kAttach && link->is_attached()) step_ = Step::kLinked;
+    has_linked_ = has_linked_ || step_ == Step::kLinked;
   };
   attach.role == amqp10::kReceiver ? answer(sender_) : answer(receiver_);
   continue_declaration();
@@ -253,6 +255,8 @@ void Amqp10Client::on(const amqp10::Detach& detach) {
   if (!link) return;
   const bool is_answer = link->state() == Amqp10Link::State::kDetaching;
   link->on_detach(detach);
+  if (is_answer && receiver_ && step_ == Step::kLinked && !terminus_.is_settled)
+    receiver_->release_all();
   if (is_answer) return continue_declaration();
   const bool is_missing = detach.error && detach.error->condition == amqp10::condition::kNotFound;
   if (step_ == Step::kAttach && is_missing && offers_management_ && !has_declared_ &&
@@ -337,6 +341,19 @@ void Amqp10Client::stop_consuming(const BridgeRoute& route, bool for_good) {
 
 void Amqp10Client::acknowledge(DeliveryTag tag, bool multiple) {
   if (receiver_ && step_ == Step::kLinked && error_.empty()) receiver_->accept(tag, multiple);
+}
+
+void Amqp10Client::unlink() {
+  assert(receiver_ && step_ == Step::kLinked);
+  receiver_->grant(0, 1);
+  receiver_->release_all();
+  receiver_->detach(true);
+}
+
+void Amqp10Client::link_to(std::string address) {
+  assert(receiver_ && receiver_->state() == Amqp10Link::State::kDetached);
+  terminus_.address = std::move(address);
+  attach();
 }
 
 bool Amqp10Client::may_publish() const {

@@ -23,7 +23,7 @@ class Amqp10Client final : public BridgeSession, private SessionListener {
 
   std::size_t receive(std::string_view bytes) override;
   void lose(const std::string& reason) override;
-  bool is_open() const override { return step_ >= Step::kLinked; }
+  bool is_open() const override { return has_linked_; }
   bool is_idle() const override;
   Heartbeats heartbeats() const override;
   void send_heartbeat() override { output_ += amqp10::kHeartbeat; }
@@ -33,6 +33,11 @@ class Amqp10Client final : public BridgeSession, private SessionListener {
   void consume(const BridgeRoute& route, std::uint64_t most) override;
   void stop_consuming(const BridgeRoute& route, bool for_good) override;
   void acknowledge(DeliveryTag tag, bool multiple) override;
+
+  // Returns all messages to the source. Once the client is idle again, it may link_to() another
+  // one.
+  void unlink();
+  void link_to(std::string address);
 
   bool may_publish() const override;
   void publish(const BridgeRoute& route, const Message& message) override;
@@ -86,7 +91,7 @@ class Amqp10Client final : public BridgeSession, private SessionListener {
   void on_confirm(PublishSequence sequence, bool multiple, bool accepted) override;
 
   const std::string name_;
-  const Amqp10Terminus terminus_;
+  Amqp10Terminus terminus_;
   const Amqp10Options options_;
   Amqp10Framer framer_{output_};
   std::optional<Amqp10Sender> sender_;
@@ -94,7 +99,8 @@ class Amqp10Client final : public BridgeSession, private SessionListener {
   Step step_ = Step::kSaslHeader;
   std::uint32_t servers_idle_time_out_ = 0;
   PublishSequence published_ = 0;
-  bool offers_management_ = false, has_declared_ = false, leaves_for_good_ = false;
+  bool offers_management_ = false, has_declared_ = false, has_linked_ = false,
+       leaves_for_good_ = false;
 };
 
 }  // namespace coney

@@ -15,8 +15,7 @@ constexpr std::int64_t kUsualPrefetch = 1000, kUsualReconnectDelay = 5,
 }  // namespace
 
 Bridge::Bridge(const BridgeContext& context, BridgePlan plan, Ends ends)
-    : context_(context),
-      plan_(std::move(plan)),
+    : BridgeTask(context, std::move(plan)),
       route_{.consumer_tag = "amq.ctag-" + plan_.id(),
              .prefetch = plan_.number("src-prefetch-count").value_or(kUsualPrefetch),
              .acknowledges = plan_.acknowledges()},
@@ -157,9 +156,10 @@ void Bridge::forward(Clock::time_point now) {
          destination_.session()->may_publish()) {
     const Message* message = transit_.send_next();
     if (!message) break;
-    destination_.session()->publish(route_, *message);
+    send(*message);
     if (!awaits_confirms_) transit_.confirm_all();
   }
+  end_sending();
   for (const auto& [tag, multiple] : transit_.take_acknowledgements())
     source_.session()->acknowledge(tag, multiple);
 }

@@ -5,43 +5,19 @@
 
 #include "broker/bridge/bridge_end.h"
 #include "broker/bridge/bridge_plan.h"
+#include "broker/bridge/bridge_task.h"
 #include "broker/bridge/transit.h"
 #include "broker/shard/server_context.h"
 
 namespace coney {
 
-struct BridgeContext {
-  const ServerContext& server;
-  std::shared_ptr<EventLoop> loop;
-  // Has Bridge::turn() called soon.
-  std::function<void()> wake;
-};
-
-class Bridge : private SessionListener {
+class Bridge : public BridgeTask, private SessionListener {
  public:
-  using Clock = EventLoop::Clock;
-
-  ~Bridge() override = default;
-
-  // After it has asked for it, and every Bridges::kTick.
-  void turn(Clock::time_point now);
-  // REQUIRES: it continues the present one.
-  virtual void update(const BridgePlan& /*plan*/) {}
-  // It takes nothing new, and ends once what it has is through, or at the deadline. `for_good`:
-  // what it has made at the source goes.
-  void stop(bool for_good, Clock::time_point deadline);
+  void turn(Clock::time_point now) final;
+  void stop(bool for_good, Clock::time_point deadline) final;
   bool is_stopping() const { return phase_ != Phase::kRunning; }
-  bool has_ended() const { return phase_ == Phase::kEnded; }
-
-  const BridgePlan& plan() const { return plan_; }
-  BridgeStatus::State state() const { return state_; }
-  const std::string& error() const { return error_; }
-  // Why the destination does not take the next message; usually empty.
-  const std::string& refusal() const { return refusal_; }
-  // It has refused that message several times.
-  bool is_held_up() const;
-  // See BridgeStatus::fields.
-  virtual amqp::Table fields() = 0;
+  bool has_ended() const final { return phase_ == Phase::kEnded; }
+  bool is_held_up() const final;
 
  protected:
   struct Ends {
@@ -65,13 +41,15 @@ class Bridge : private SessionListener {
   // What is to be published; null: nothing.
   virtual MessageRef convert(MessageRef message, bool redelivered) = 0;
   virtual void clean_up(ClientSession& /*source*/) {}
+  // Each message has to be answered by on_confirm(). end_sending() follows in the same turn.
+  virtual void send(const Message& message) { destination_.session()->publish(route_, message); }
+  virtual void end_sending() {}
+  void on_confirm(PublishSequence sequence, bool multiple, bool accepted) final;
 
   // Only if it is not there: one that is may have other arguments.
   static void provide_queue(ClientSession& at, const QueueRecord& queue,
                             const ClientSession::Then& then = {});
 
-  const BridgeContext context_;
-  BridgePlan plan_;
   BridgeRoute route_;
   Transit transit_;
   BridgeEnd source_, destination_;
@@ -81,7 +59,6 @@ class Bridge : private SessionListener {
   enum class Stage : std::uint8_t { kConnecting, kPreparing, kTuning, kReady };
 
   void on_delivery(DeliveryTag tag, bool redelivered, MessageRef message) override;
-  void on_confirm(PublishSequence sequence, bool multiple, bool accepted) override;
   BridgeEnd::Setup setup_of(std::vector<AmqpUri> uris, const std::string& name,
                             std::optional<Amqp10Terminus> terminus) const;
   void notice_losses(Clock::time_point now);
@@ -95,8 +72,6 @@ class Bridge : private SessionListener {
   const bool awaits_confirms_;
   Phase phase_ = Phase::kRunning;
   Stage source_stage_ = Stage::kConnecting, destination_stage_ = Stage::kConnecting;
-  BridgeStatus::State state_ = BridgeStatus::State::kStarting;
-  std::string error_, refusal_;
   bool ends_for_good_ = false;
   std::chrono::milliseconds pause_;  // After the next refusal. It grows while nothing arrives.
   std::uint64_t arrived_before_ = 0;

@@ -8,7 +8,9 @@ namespace coney {
 void BridgeEnd::connect_if_due(Clock::time_point now) {
   if (session_ || now < retry_at_) return;
   began_at_ = heard_at_ = spoke_at_ = now;
-  if (setup_.terminus) {
+  if (setup_.make_session) {
+    session_ = setup_.make_session(uri());
+  } else if (setup_.terminus) {
     session_ = std::make_unique<Amqp10Client>(uri(), setup_.name, *setup_.terminus, listener_);
   } else {
     session_ = std::make_unique<ClientSession>(uri(), setup_.name, listener_);

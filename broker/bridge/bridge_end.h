@@ -26,6 +26,8 @@ class BridgeEnd final : private SocketHandler {
     std::string name;
     Clock::duration reconnect_delay{};         // 0: each URI is tried once
     std::optional<Amqp10Terminus> terminus{};  // Is set if the end speaks AMQP 1.0.
+    // If this is set, it makes the sessions, and channel() is null.
+    std::function<std::unique_ptr<BridgeSession>(const AmqpUri&)> make_session{};
   };
   BridgeEnd(Setup setup, SessionListener& listener)
       : setup_(std::move(setup)), listener_(listener) {}
@@ -34,9 +36,11 @@ class BridgeEnd final : private SocketHandler {
   BridgeSession* session() { return session_.get(); }
   // For the methods of 0-9-1. Is also null if the end speaks AMQP 1.0.
   ClientSession* channel() {
-    return setup_.terminus ? nullptr : static_cast<ClientSession*>(session_.get());
+    return setup_.terminus || setup_.make_session ? nullptr
+                                                  : static_cast<ClientSession*>(session_.get());
   }
   const AmqpUri& uri() const { return setup_.uris[next_uri_]; }
+  Clock::time_point heard_at() const { return heard_at_; }
   bool has_given_up() const { return retry_at_ == Clock::time_point::max(); }
   // Much waits to be written.
   bool is_congested() { return session_ && session_->output().size() > kCongestedFrom; }

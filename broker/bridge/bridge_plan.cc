@@ -111,6 +111,22 @@ class Planner {
     }
   }
 
+  void add_move(const std::shared_ptr<const moving::MoveOrder>& move) {
+    const auto add_task = [&](BridgeKind kind, const std::string& vhost, const std::string& name) {
+      const BridgePlan plan{.kind = kind, .vhost = vhost, .name = name, .move = move};
+      plans.by_id.emplace(plan.id(), plan);
+    };
+    for (const auto& [vhost, queues] : move->vhosts) {
+      for (const auto& [name, queue] : queues) {
+        if (queue.way != moving::Way::kStream) {
+          add_task(BridgeKind::kQueueFetch, vhost, "");
+        } else if (!move->stream_uris.empty()) {
+          add_task(BridgeKind::kStreamCopy, vhost, name);
+        }
+      }
+    }
+  }
+
   BridgePlans plans;
 
  private:
@@ -144,7 +160,7 @@ std::string BridgePlan::id() const {
 // A shovel that is set again begins anew, as in RabbitMQ.
 bool BridgePlan::continues(const BridgePlan& before) const {
   return definition == before.definition && parameter == before.parameter &&
-         cluster == before.cluster;
+         cluster == before.cluster && (!move || move->revision == before.move->revision);
 }
 
 const amqp::Value* BridgePlan::find(std::string_view key) const {
@@ -186,6 +202,7 @@ BridgePlans plan_bridges(const Catalog& catalog, const Config& config) {
     planner.add_shovels(*vhost);
     planner.add_links(*vhost);
   }
+  if (const auto move = moving::MoveOrder::in(catalog)) planner.add_move(move);
   return std::move(planner.plans);
 }
 

@@ -5,6 +5,7 @@
 #include <map>
 
 #include "broker/bridge/bridge_status.h"
+#include "broker/bridge/move/move_order.h"
 #include "broker/config/config.h"
 #include "broker/topology/catalog.h"
 
@@ -19,6 +20,7 @@ struct BridgePlan {
   std::shared_ptr<const ParameterRecord> parameter;  // of a dynamic shovel
   std::shared_ptr<const ExchangeRecord> exchange;
   std::shared_ptr<const QueueRecord> queue;
+  std::shared_ptr<const moving::MoveOrder> move;
   // These change while it runs.
   BindingSet bindings;
   QueueId queue_id;

@@ -80,11 +80,11 @@ class BridgeSession {
   // ---- at a destination; REQUIRES: it has been idle ----
   // The server has announced that it lacks memory or disk space.
   virtual bool is_blocked() const { return false; }
-  virtual bool may_publish() const = 0;
+  virtual bool may_publish() const { return false; }
   // REQUIRES: may_publish()
-  virtual void publish(const BridgeRoute& route, const Message& message) = 0;
+  virtual void publish(const BridgeRoute& /*route*/, const Message& /*message*/) {}
   // The reason for the last confirm that was negative.
-  virtual std::string refusal() const = 0;
+  virtual std::string refusal() const { return {}; }
 
  protected:
   BridgeSession(AmqpUri uri, SessionListener& listener)

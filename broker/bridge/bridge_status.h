@@ -11,7 +11,17 @@ namespace coney {
 // The shovels of a move from RabbitMQ have this prefix. They report the length of their source.
 inline constexpr std::string_view kMoveShovelPrefix = "move ";
 
-enum class BridgeKind : std::uint8_t { kShovel, kExchangeLink, kQueueLink };
+enum class BridgeKind : std::uint8_t {
+  kShovel,
+  kExchangeLink,
+  kQueueLink,
+  kQueueFetch,
+  kStreamCopy
+};
+
+inline bool is_part_of_move(BridgeKind kind) {
+  return kind >= BridgeKind::kQueueFetch;
+}
 
 struct BridgeStatus {
   enum class State : std::uint8_t { kStarting, kRunning, kFailed };

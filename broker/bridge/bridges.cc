@@ -4,6 +4,7 @@
 
 #include "broker/base/log/log.h"
 #include "broker/bridge/federation_link.h"
+#include "broker/bridge/move/move_tasks.h"
 #include "broker/bridge/shovel.h"
 #include "broker/services/duty.h"
 #include "broker/shard/peer_links.h"
@@ -22,7 +23,19 @@ bool has_change_of(const Changes& changes) {
       changes, [](const Change& each) { return (std::holds_alternative<Kinds>(each) || ...); });
 }
 
+std::unique_ptr<BridgeTask> make_task(const BridgeContext& context, const BridgePlan& plan) {
+  if (plan.kind == BridgeKind::kQueueFetch) return moving::make_queue_fetcher(context, plan);
+  if (plan.kind == BridgeKind::kStreamCopy) return moving::make_stream_copy(context, plan);
+  return (plan.exchange ? make_exchange_link
+          : plan.queue  ? make_queue_link
+                        : make_shovel)(context, plan);
+}
+
 std::string title_of(const BridgePlan& plan) {
+  if (plan.kind == BridgeKind::kQueueFetch)
+    return fmt::format("move of the queues in vhost '{}'", plan.vhost);
+  if (plan.kind == BridgeKind::kStreamCopy)
+    return fmt::format("move of the stream '{}' in vhost '{}'", plan.name, plan.vhost);
   if (plan.vhost.empty()) return fmt::format("static shovel '{}'", plan.name);
   if (plan.kind == BridgeKind::kShovel)
     return fmt::format("shovel '{}' in vhost '{}'", plan.name, plan.vhost);
@@ -31,7 +44,7 @@ std::string title_of(const BridgePlan& plan) {
 }
 
 log::Category log_category_of(const BridgePlan& plan) {
-  return plan.kind == BridgeKind::kShovel ? log::Category::kShovel : log::Category::kFederation;
+  return plan.exchange || plan.queue ? log::Category::kFederation : log::Category::kShovel;
 }
 
 }  // namespace
@@ -68,7 +81,7 @@ void Bridges::report(const std::function<void(std::vector<BridgeStatus>)>& then)
   loop_->post([this, then] {
     std::vector<BridgeStatus> all;
     for (const auto& [id, running] : running_) {
-      Bridge& bridge = *running.bridge;
+      BridgeTask& bridge = *running.bridge;
       all.push_back({id, bridge.plan().kind, bridge.plan().vhost, bridge.state(), running.since,
                      bridge.fields()});
     }
@@ -171,9 +184,8 @@ void Bridges::begin(const std::string& id) {
       !is_for_here(id, found->second))
     return;
   const BridgePlan& plan = found->second;
-  const auto make = plan.exchange ? make_exchange_link : plan.queue ? make_queue_link : make_shovel;
   Running& running = running_[id];
-  running.bridge = make({server_, loop_, [this, id] { woken_.insert(id); }}, plan);
+  running.bridge = make_task({server_, loop_, [this, id] { woken_.insert(id); }}, plan);
   tell_of_state(running);
   woken_.insert(id);
 }
@@ -201,7 +213,7 @@ void Bridges::turn(const std::string& id) {
 // ---- who is told ----
 
 void Bridges::tell_of_state(Running& running) {
-  Bridge& bridge = *running.bridge;
+  BridgeTask& bridge = *running.bridge;
   if (running.state == bridge.state() && running.error == bridge.error()) return;
   running.state = bridge.state();
   running.error = bridge.error();
@@ -216,13 +228,14 @@ void Bridges::tell_of_state(Running& running) {
 }
 
 void Bridges::tell_of_refusal(Running& running) {
-  const Bridge& bridge = *running.bridge;
+  const BridgeTask& bridge = *running.bridge;
   if (std::exchange(running.is_held_up, bridge.is_held_up()) || !bridge.is_held_up()) return;
   log::warning(log_category_of(bridge.plan()), "{} is held up: {}", title_of(bridge.plan()),
                bridge.refusal());
 }
 
-void Bridges::announce(Bridge& bridge, const char* what) {
+void Bridges::announce(BridgeTask& bridge, const char* what) {
+  if (is_part_of_move(bridge.plan().kind)) return;
   const bool is_shovel = bridge.plan().kind == BridgeKind::kShovel;
   BrokerEvent event{std::string(is_shovel ? "shovel.worker." : "federation.link.") + what,
                     bridge.fields()};

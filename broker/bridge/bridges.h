@@ -14,7 +14,7 @@
 
 namespace coney {
 
-class Bridge;
+class BridgeTask;
 
 class Bridges {
  public:
@@ -37,7 +37,7 @@ class Bridges {
  private:
   using Clock = EventLoop::Clock;
   struct Running {
-    std::unique_ptr<Bridge> bridge;
+    std::unique_ptr<BridgeTask> bridge;
     bool leaves = false;  // once it has ended
     std::optional<BridgeStatus::State> state;
     std::string error;
@@ -60,7 +60,7 @@ class Bridges {
   void turn(const std::string& id);
   void tell_of_state(Running& running);
   static void tell_of_refusal(Running& running);
-  void announce(Bridge& bridge, const char* what);
+  void announce(BridgeTask& bridge, const char* what);
 
   const ServerContext& server_;
   const std::shared_ptr<EventLoop> loop_ = std::make_shared<EventLoop>();

@@ -158,6 +158,11 @@ void ClientSession::take_method(std::string_view payload) {
                ConnectionUnblocked, ChannelFlow, ChannelClose, ConnectionClose>(id, arguments))
     return;
   if (calls_.empty()) return fail("the server sent an unexpected reply");
+  if (id == BasicGetOk::kMethod.id) {
+    const auto got = decode_arguments<BasicGetOk>(arguments);
+    if (!got) return fail("cannot decode basic.get-ok");
+    on(BasicDeliver{"", got->delivery_tag, got->redelivered, got->exchange, got->routing_key});
+  }
   const Then then = std::move(calls_.front().then);
   calls_.pop_front();
   send_next_call();
@@ -180,6 +185,7 @@ void ClientSession::on(const amqp::BasicDeliver& deliver) {
   if (std::exchange(tag_, deliver.delivery_tag) != 0)
     return fail("a new delivery began before the previous message was complete");
   redelivered_ = deliver.redelivered;
+  consumer_tag_ = deliver.consumer_tag;
   exchange_ = deliver.exchange;
   routing_key_ = deliver.routing_key;
 }

@@ -37,10 +37,13 @@ class ClientSession final : public BridgeSession {
     send_next_call();
   }
   void consume(const BridgeRoute& route, std::uint64_t most) override;
-  // These two at once.
+  // Of the last delivery. It is empty after a basic.get, whose message is delivered too.
+  const std::string& consumer_tag() const { return consumer_tag_; }
+  // These three do not wait for the calls.
   void acknowledge(DeliveryTag tag, bool multiple) override {
     output_ += frame_of(amqp::BasicAck{tag, multiple});
   }
+  void requeue(DeliveryTag tag) { output_ += frame_of(amqp::BasicNack{tag, false, true}); }
   // A mandatory message that comes back ends the session.
   void publish(const BridgeRoute& route, const Message& message) override;
   bool is_blocked() const override { return is_blocked_; }
@@ -102,7 +105,7 @@ class ClientSession final : public BridgeSession {
   // The delivery that arrives; tag 0: none.
   DeliveryTag tag_ = 0;
   bool redelivered_ = false;
-  std::string exchange_, routing_key_;
+  std::string consumer_tag_, exchange_, routing_key_;
   MessageBuilder content_;
 };
 

@@ -1,7 +1,9 @@
 #include "broker/bridge/shovel.h"
 
 #include "broker/bridge/declarations.h"
+#include "broker/bridge/move/target_vhost.h"
 #include "broker/bridge/shovel_conversion.h"
+#include "broker/model/message/message_copy.h"
 #include "broker/model/message/message_draft.h"
 #include "broker/topology/parameter_component.h"
 
@@ -60,6 +62,15 @@ std::optional<Amqp10Terminus> terminus_of_end(const BridgePlan& plan, const std:
                         .is_settled = is_source ? !plan.acknowledges() : !plan.awaits_confirms(),
                         .may_declare = !is_predeclared(plan, end, server.config),
                         .consumer_arguments = plan.table("src-consumer-args")};
+}
+
+// A shovel of move_in that fetches a queue. With a user of its own it stays an ordinary publisher.
+bool fetches_for_move(const BridgePlan& plan) {
+  const auto queue = plan.text("dest-queue");
+  const auto is_internal = [](const AmqpUri& uri) { return uri.host.empty() && uri.user.empty(); };
+  return queue && queue == plan.text("src-queue") &&
+         plan.name == std::string(kMoveShovelPrefix) + *queue && plan.awaits_confirms() &&
+         std::ranges::all_of(uris_of_end(plan, "dest-"), is_internal);
 }
 
 class Shovel final : public Bridge {
@@ -143,7 +154,27 @@ class Shovel final : public Bridge {
                 });
   }
 
+  void send(const Message& message) override {
+    if (!target_) return Bridge::send(message);
+    sending_.push_back(MessageCopy(message).finish());
+  }
+
+  void end_sending() override {
+    if (sending_.empty() || !target_) return;
+    const auto confirm = [this, before = sent_,
+                          count = sending_.size()](const moving::Stored& stored) {
+      if (stored.answer.gone && destination_.session())
+        return destination_.session()->fail(std::string(stored.obstacle));
+      for (std::size_t n = 0; n != count; ++n)
+        on_confirm(before + n + 1, false, stored.answer.has_taken(n));
+    };
+    sent_ += sending_.size();
+    target_->store(plan_.text("dest-queue").value_or(""), std::exchange(sending_, {}), {}, confirm);
+  }
+
   void prepare_destination(ClientSession& destination) override {
+    if (fetches_for_move(plan_)) target_.emplace(context_, destination_.uri().vhost);
+    sent_ = 0;
     run_declarations(plan_.definition.find("dest-declarations"), destination);
     if (plan_.text("dest-queue")) return declare(destination, "dest-", {});
     if (route_.exchange && !route_.exchange->empty())
@@ -226,6 +257,10 @@ class Shovel final : public Bridge {
   std::optional<std::uint64_t> limit_;         // messages
   std::optional<std::int64_t> source_length_;  // The ready messages at the last check.
   bool is_deleted_ = false;
+  // Only if fetches_for_move(). They belong to the present connection of the destination.
+  std::optional<moving::TargetVhost> target_;
+  std::vector<MessageRef> sending_;
+  PublishSequence sent_ = 0;
 };
 
 }  // namespace

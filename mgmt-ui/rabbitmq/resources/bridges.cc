@@ -20,7 +20,8 @@ namespace {
 // By what its pattern has of vhost, name and id, and by "state/down".
 bool is_meant_by_path(const Call& call, const BridgeStatus& bridge, bool only_down) {
   const bool of_shovels = call.request.path[1] == "shovels";
-  if (of_shovels != (bridge.kind == BridgeKind::kShovel)) return false;
+  if (is_part_of_move(bridge.kind) || of_shovels != (bridge.kind == BridgeKind::kShovel))
+    return false;
   // A static shovel belongs to its node, and to no vhost.
   if (bridge.vhost.empty() ? !call.caller.is_monitoring() : !call.sees(bridge.vhost)) return false;
   if (only_down && bridge.state == BridgeStatus::State::kRunning) return false;

@@ -1,0 +1,238 @@
+// Moves the messages of a vhost's queues from RabbitMQ. It visits the queues in turn over three
+// connections, and leaves a queue alone while it has consumers there. A message is acknowledged
+// only when its queue here has stored it.
+
+#include <algorithm>
+#include <map>
+
+#include "broker/base/log/log.h"
+#include "broker/bridge/move/batch_reader.h"
+#include "broker/bridge/move/target_vhost.h"
+#include "broker/model/trace/broker_event.h"
+
+namespace coney::moving {
+namespace {
+
+using namespace std::chrono_literals;
+
+class QueueFetcher final : public BridgeTask, private SessionListener {
+ public:
+  QueueFetcher(const BridgeContext& context, const BridgePlan& plan) : BridgeTask(context, plan) {
+    for (const auto& [name, queue] : plan.move->vhosts.at(plan.vhost)) {
+      if (queue.way != Way::kStream) visit_after(queues_.emplace_back(Source{name, queue.way}), 0s);
+    }
+  }
+
+  void turn(Clock::time_point now) override {
+    if (const auto lost = counter_.check(now)) lose_counter(*lost);
+    if (auto batch = reader_.turn(now)) take(*std::exchange(reading_, nullptr), std::move(*batch));
+    if (!deadline_) {
+      visit_next(now);
+      read_next();
+    } else if (storing_ == 0 && !reading_ && !std::exchange(is_closing_, true)) {
+      reader_.close();
+      if (counter_.session()) counter_.session()->close();
+    }
+    counter_.flush(true);
+    reader_.flush();
+    has_ended_ = deadline_ &&
+                 (now >= *deadline_ || (is_closing_ && !counter_.session() && reader_.is_closed()));
+  }
+
+  void stop(bool /*for_good*/, Clock::time_point deadline) override {
+    deadline_ = std::min(deadline, deadline_.value_or(deadline));
+  }
+  bool has_ended() const override { return has_ended_; }
+
+  amqp::Table fields() override {
+    amqp::Array open;
+    Clock::time_point oldest_count = Clock::now(), last_emptied;
+    for (const Source& queue : queues_) {
+      oldest_count = std::min(oldest_count, queue.is_missing ? oldest_count : queue.counted_at);
+      last_emptied = std::max(last_emptied, queue.empty_since.value_or(Clock::time_point::max()));
+      if (queue.empty_since && queue.reason.empty()) continue;
+      open.push_back(amqp::Value::table(with_fields({{"name", queue.name},
+                                                     {"left", queue.ready + queue.batch.size()},
+                                                     {"consumers", queue.consumers},
+                                                     {"reason", queue.reason}})));
+    }
+    amqp::Table all = with_fields({{"vhost", plan_.vhost},
+                                   {"reason", error_},
+                                   {"queues", amqp::Value::array(std::move(open))}});
+    // Otherwise a dead letter may have gone into a queue that had been counted already.
+    if (last_emptied <= oldest_count) all.set("complete_ms", milliseconds_since(oldest_count));
+    return all;
+  }
+
+ private:
+  static constexpr std::size_t kBatchBytes = std::size_t{4} << 20, kLargestBatch = 1000;
+  static constexpr unsigned kTriesWithSections = 3;
+
+  // At any time a queue is due, or is being counted, read or stored.
+  struct Source {
+    std::string name;
+    Way way{};
+    std::uint64_t ready = 0, consumers = 0;
+    Clock::time_point counted_at{};
+    std::optional<Clock::time_point> empty_since{};
+    bool is_missing = false;
+    std::string reason{};
+    std::size_t batch_size = 8;
+    unsigned failed_views = 0;
+    std::vector<Fetched> batch{};
+    std::uint64_t epoch = 0;  // Of the batch.
+    // RabbitMQ counts each delivery, so a full queue gets no new batch until it is shorter.
+    std::uint64_t length_here = 0;
+    bool is_full = false;
+  };
+
+  void on_delivery(DeliveryTag /*tag*/, bool /*redelivered*/, MessageRef /*message*/) override {}
+  void on_confirm(PublishSequence /*sequence*/, bool /*multiple*/, bool /*accepted*/) override {}
+
+  void visit_after(Source& queue, Clock::duration pause, std::string_view reason = "") {
+    queue.reason = reason;
+    due_.emplace(Clock::now() + pause, &queue);
+  }
+  Clock::duration idle_pause() const { return 1s + std::ssize(queues_) * 1ms; }
+
+  void lose_counter(const std::string& reason) {
+    if (deadline_) return;
+    state_ = BridgeStatus::State::kFailed;
+    error_ = reason;
+    if (!counting_) return;
+    counting_->empty_since.reset();
+    visit_after(*std::exchange(counting_, nullptr), 10s, reason);
+  }
+
+  void visit_next(Clock::time_point now) {
+    counter_.connect_if_due(now);
+    if (!counter_.session() || !counter_.session()->is_idle()) return;
+    state_ = BridgeStatus::State::kRunning;
+    error_.clear();
+    if (due_.empty() || due_.begin()->first > Clock::now()) return;
+    Source& queue = *due_.extract(due_.begin()).mapped();
+    if (queue.epoch != reader_.epoch()) keep(queue, {});
+    queue.batch.empty() ? count(queue, now) : store(queue);
+  }
+
+  void count(Source& queue, Clock::time_point now) {
+    const auto answered = [this, &queue, now](std::string_view answer) {
+      const auto counts = amqp::decode_arguments<amqp::QueueDeclareOk>(answer);
+      if (!counts) return counter_.session()->fail("cannot decode queue.declare-ok");
+      counted(queue, *counts, now);
+    };
+    counting_ = &queue;
+    counter_.channel()->call(amqp::QueueDeclare{.queue = queue.name, .passive = true}, answered,
+                             [this, &queue, now] { counted(queue, std::nullopt, now); });
+  }
+
+  void counted(Source& queue, const std::optional<amqp::QueueDeclareOk>& counts,
+               Clock::time_point asked_at) {
+    counting_ = nullptr;
+    queue.is_missing = !counts;
+    queue.counted_at = asked_at;
+    queue.ready = counts ? counts->message_count : 0;
+    queue.consumers = counts ? counts->consumer_count : 0;
+    queue.empty_since = queue.empty_since.value_or(asked_at);
+    if (queue.ready + queue.consumers != 0) queue.empty_since.reset();
+    if (!counts) return visit_after(queue, 15s, "the queue is deleted or down on RabbitMQ");
+    if (queue.ready == 0 || queue.consumers != 0) return visit_after(queue, idle_pause());
+    target_.count(queue.name, [this, &queue](const Asked& asked) {
+      if (!asked.obstacle.empty()) return visit_after(queue, idle_pause(), asked.obstacle);
+      const std::uint64_t length = asked.answer.messages;
+      const bool is_shorter = length < std::exchange(queue.length_here, length) || length == 0;
+      if (queue.is_full && !is_shorter) return visit_after(queue, idle_pause(), Stored::kFull);
+      readable_.push_back(&queue);
+    });
+  }
+
+  void read_next() {
+    if (reading_ || readable_.empty() || held_bytes_ > BatchReader::kMostBytes) return;
+    Source& queue = *(reading_ = readable_.front());
+    readable_.pop_front();
+    context_.wake();
+    if (queue.failed_views < kTriesWithSections)
+      return reader_.begin(
+          queue.name, queue.way,
+          static_cast<std::uint16_t>(std::min<std::uint64_t>(queue.batch_size, queue.ready)));
+    log::warning(log::Category::kShovel,
+                 "move of the queue '{}' in vhost '{}': a message cannot be read over AMQP 1.0, "
+                 "and comes as one of 0-9-1",
+                 queue.name, plan_.vhost);
+    reader_.begin(queue.name, Way::kConsume, 1);
+  }
+
+  void take(Source& queue, BatchReader::Result batch) {
+    queue.failed_views = batch.lacks_views ? queue.failed_views + 1 : 0;
+    if (batch.messages.empty()) {
+      queue.batch_size = 1;
+      return visit_after(queue, batch.error.empty() ? 0s : 5s, batch.error);
+    }
+    std::size_t largest = 1;
+    for (const Fetched& each : batch.messages) largest = std::max(largest, each.message->size());
+    queue.batch_size =
+        std::min({4 * batch.messages.size(), kBatchBytes / largest + 1, kLargestBatch});
+    queue.ready -= std::min<std::uint64_t>(queue.ready, batch.messages.size());
+    queue.epoch = reader_.epoch();
+    keep(queue, std::move(batch.messages));
+    store(queue);
+  }
+
+  void keep(Source& queue, std::vector<Fetched> batch) {
+    for (const Fetched& each : queue.batch) held_bytes_ -= each.message->size();
+    for (const Fetched& each : batch) held_bytes_ += each.message->size();
+    queue.batch = std::move(batch);
+  }
+
+  // After a refusal one message goes ahead, so that a later one cannot overtake it.
+  void store(Source& queue) {
+    std::vector<MessageRef> messages;
+    Transfer marks;
+    for (const Fetched& each : queue.batch) {
+      messages.push_back(each.message);
+      if (each.redelivered) marks.redelivered = messages.size();
+      if (queue.is_full) break;
+    }
+    ++storing_;
+    target_.store(queue.name, std::move(messages), marks,
+                  std::bind_front(&QueueFetcher::stored, this, std::ref(queue)));
+  }
+
+  void stored(Source& queue, const Stored& result) {
+    --storing_;
+    std::vector<Fetched> rest;
+    for (std::size_t n = 0; n != queue.batch.size() && queue.epoch == reader_.epoch(); ++n) {
+      const Fetched& each = queue.batch[n];
+      if (result.answer.has_taken(n)) {
+        reader_.acknowledge(each.tag);
+      } else {
+        rest.push_back({each.tag, each.redelivered || result.is_uncertain, each.message});
+      }
+    }
+    keep(queue, std::move(rest));
+    queue.is_full = result.obstacle == Stored::kFull;
+    queue.length_here = 0;
+    visit_after(queue, result.obstacle.empty() ? 0ms : 500ms, result.obstacle);
+  }
+
+  std::deque<Source> queues_;
+  std::multimap<Clock::time_point, Source*> due_;
+  std::deque<Source*> readable_;
+  Source *counting_ = nullptr, *reading_ = nullptr;
+  std::size_t storing_ = 0, held_bytes_ = 0;
+  // A missing queue closes the channel, so counting has a connection without messages.
+  BridgeEnd counter_{end_at(plan_.move->amqp_uris, plan_.vhost, context_), *this};
+  BatchReader reader_{context_, plan_};
+  TargetVhost target_{context_, plan_.vhost};
+  std::optional<Clock::time_point> deadline_;
+  bool is_closing_ = false, has_ended_ = false;
+};
+
+}  // namespace
+
+std::unique_ptr<BridgeTask> make_queue_fetcher(const BridgeContext& context,
+                                               const BridgePlan& plan) {
+  return std::make_unique<QueueFetcher>(context, plan);
+}
+
+}  // namespace coney::moving
