@@ -34,6 +34,7 @@ coney_batch(coney_management services OPTIMISE 1 node node/local base/work views
 coney_batch(coney_management operations OPTIMISE 1 features/findings features/alerts features/backup)
 coney_batch(coney_management messages OPTIMISE 1 features/messages features/messages/browse features/messages/replay
   features/messages/inbox features/messages/search features/messages/watch)
+coney_batch(coney_management moving OPTIMISE 0 features/moving)
 coney_batch(coney_management server OPTIMISE 1 http/server)
 coney_in_batches(coney_management)
 

@@ -238,6 +238,16 @@ std::optional<std::string> apply_definitions(TopologyState& state, const Definit
   return Import(state, warnings).run(definitions);
 }
 
+std::optional<std::string> try_import(Definitions have, const Definitions& want,
+                                      ImportWarnings& warnings) {
+  // Nothing depends on them, and those that are there need not pass the checks of new ones.
+  have.parameters.clear();
+  TopologyState copy(nullptr, 1);
+  ImportWarnings of_others;
+  if (auto fault = apply_definitions(copy, have, of_others)) return fault;
+  return apply_definitions(copy, want, warnings);
+}
+
 void log_warnings(const ImportWarnings& warnings) {
   for (const std::string& warning : warnings) log::warning(log::Category::kTopology, "{}", warning);
 }

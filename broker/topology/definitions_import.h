@@ -31,4 +31,8 @@ void put_vhost(TopologyState& state, const VhostRecord& record);
 // parameter. This function stores or removes it. REQUIRES: the vhost exists.
 void mark_limits_as_emptied(TopologyState& state, const std::string& vhost, bool are_emptied);
 
+// What the import would be refused for, tried on a copy of what exists. For any thread.
+std::optional<std::string> try_import(Definitions have, const Definitions& want,
+                                      ImportWarnings& warnings);
+
 }  // namespace coney

@@ -9,6 +9,7 @@
 #include "mgmt-ui/features/messages/replay/replays.h"
 #include "mgmt-ui/features/messages/search/search_pace.h"
 #include "mgmt-ui/features/messages/watch/watches.h"
+#include "mgmt-ui/features/moving/rabbit_api.h"
 #include "mgmt-ui/views/directory/directory.h"
 
 namespace coney::management {
@@ -24,6 +25,7 @@ void add_components(Components& components, const ComponentPorts& ports) {
   components.add<watch::Watches>(ports.services, ports.directory.catalog(),
                                  ports.server.context().shards);
   components.add<SearchPace>();
+  components.add<moving_in::RabbitApi>(ports.mailbox);
 }
 
 }  // namespace coney::management

@@ -164,6 +164,9 @@ class Management final : public ServerExtension, private Services, private NodeL
     const PeerLinks* links = server_->context().cluster.links;
     return !links || links->has_current_definitions();
   }
+  bool has_transfers() const override {
+    return versions_of(server_->context().cluster.links).all_have(link_version::kTransfers);
+  }
   bool has_stream_calls() const override {
     return versions_of(server_->context().cluster.links).all_have(link_version::kStreams);
   }

@@ -12,6 +12,7 @@
 #include "mgmt-ui/features/messages/route_list.h"
 #include "mgmt-ui/features/messages/search/route_list.h"
 #include "mgmt-ui/features/messages/watch/route_list.h"
+#include "mgmt-ui/features/moving/route_list.h"
 #include "mgmt-ui/features/mqtt/route_list.h"
 #include "mgmt-ui/features/operations/route_list.h"
 #include "mgmt-ui/features/streams/route_list.h"
@@ -34,6 +35,7 @@ RouteTable all_routes() {
   add_searches(table);
   add_watches(table);
   add_routes_of_mqtt(table);
+  add_routes_of_moving(table);
   add_routes_of_operations(table);
   add_routes_of_streams(table);
   add_routes_of_rabbitmq(table);

@@ -79,7 +79,7 @@ FLOORS = {
         ["alerts", "messages", "streams"],
         ["findings"],
         ["backup", "history"],
-        ["audit", "dashboard", "operations"],
+        ["audit", "dashboard", "moving", "operations"],
     ],
     "mgmt-ui/features/messages": [["."], ["inbox"], ["replay", "search", "watch"], ["browse"]],
     "mgmt-ui/rabbitmq": [["prometheus", "resources"]],

@@ -57,6 +57,7 @@ std::vector<CommandGroup> command_groups(std::string_view program) {
       {"Thresholds of findings", threshold_commands()},
       {"Dead letters", dead_letter_commands()},
       {"Watching messages", watch_commands()},
+      {"Moving a whole broker", whole_move_commands()},
       {"Moving from RabbitMQ", move_in_commands()},
       {"Access control", permission_commands()},
       {"Topic permissions", topic_permission_commands()},

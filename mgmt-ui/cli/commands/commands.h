@@ -29,6 +29,7 @@ std::span<const Command> login_commands();
 std::span<const Command> incident_commands();
 std::span<const Command> dead_letter_commands();
 std::span<const Command> move_in_commands();
+std::span<const Command> whole_move_commands();
 std::span<const Command> permission_commands();
 std::span<const Command> topic_permission_commands();
 std::span<const Command> vhost_commands();

@@ -16,7 +16,6 @@ void add_live_settings(RouteTable& table);
 void add_log_stream(RouteTable& table);
 void add_login_backends(RouteTable& table);
 void add_maintenance(RouteTable& table);
-void add_move_in(RouteTable& table);
 void add_node_life(RouteTable& table);
 void add_pause(RouteTable& table);
 void add_plugins(RouteTable& table);
@@ -36,7 +35,6 @@ inline void add_routes_of_operations(RouteTable& table) {
   add_log_stream(table);
   add_login_backends(table);
   add_maintenance(table);
-  add_move_in(table);
   add_node_life(table);
   add_pause(table);
   add_plugins(table);

@@ -116,17 +116,6 @@ json::array texts(const ImportWarnings& warnings) {
   return json::array(warnings.begin(), warnings.end());
 }
 
-// What the import would be refused for, tried on a copy of what exists.
-std::optional<std::string> fault_of(Definitions have, const Definitions& want,
-                                    ImportWarnings& warnings) {
-  // Nothing depends on them, and those that are there need not pass the checks of new ones.
-  have.parameters.clear();
-  TopologyState copy(nullptr, 1);
-  ImportWarnings of_others;
-  if (auto fault = apply_definitions(copy, have, of_others)) return fault;
-  return apply_definitions(copy, want, warnings);
-}
-
 Answer preview(const DefinitionRecords& existing, const DefinitionsFile& want) {
   Definitions have = copy_of(existing);
   json::array differences;
@@ -137,7 +126,8 @@ Answer preview(const DefinitionRecords& existing, const DefinitionsFile& want) {
   }
   json::object body{{"differences", std::move(differences)}};
   ImportWarnings warnings = want.warnings;
-  if (auto fault = fault_of(std::move(have), want.definitions, warnings)) body["refused"] = *fault;
+  if (auto fault = try_import(std::move(have), want.definitions, warnings))
+    body["refused"] = *fault;
   body["warnings"] = texts(warnings);
   return json_answer(body);
 }

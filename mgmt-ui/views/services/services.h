@@ -99,6 +99,8 @@ class Services {
   virtual bool has_current_definitions() const { return true; }
   // Whether all nodes know a StreamCall.
   virtual bool has_stream_calls() const { return true; }
+  // Whether all nodes have link_version::kTransfers.
+  virtual bool has_transfers() const { return true; }
   // `then` is called on the management's thread.
   virtual void ask_node(NodeNumber, const NodeRequest&, ThenNode then) { then(std::nullopt); }
   // Has this node's HTTP API answer as it would answer another node.

@@ -190,9 +190,29 @@ clusterTest('many queues move in at once, and the page shows what is left', asyn
   await page.getByRole('dialog').getByLabel('Pattern').fill('^shop');
   await submit(page, 'Start 2 shovels');
   await page.getByText('Left at RabbitMQ: 40 messages in the 2 queues').waitFor();
-  await picture(page, 'move-in');
   await first.halt();
   await old.api('POST', '/coney/queues/%2F/shop.mails/resume');
   await page.getByText('Left at RabbitMQ: 0 messages in the 2 queues').waitFor();
   assert.deepEqual([await second.ready('shop.mails'), await second.ready('reports')], [40, 0]);
+});
+
+clusterTest('a whole broker moves in after a dry run, and the page says when it can be switched off', async (page, first, second) => {
+  const old = suite.broker;
+  await declare(old, 'invoices');
+  await publish(old, 'invoices', 30);
+  await old.api('PUT', '/users/guest', { password_hash: (await first.api('GET', '/users/guest')).password_hash, tags: 'administrator' });
+  await logIn(page, second, 'guest', 'guest', '#/moving');
+  await button(page, 'Move everything').click();
+  const dialog = page.getByRole('dialog');
+  await dialog.getByLabel('Management address').fill(old.url);
+  for (const label of ['Administrator', 'Password']) await dialog.getByLabel(label).fill('guest');
+  await button(dialog, 'Dry run').click();
+  await dialog.getByText('time to live').waitFor();
+  await submit(page, 'Start the move');
+  await page.getByText('Everything has arrived').waitFor();
+  await picture(page, 'move-in');
+  await button(page, 'Finish the move').click();
+  await submit(page, 'Finish the move');
+  await button(page, 'Move everything').waitFor();
+  assert.deepEqual([await old.ready('invoices'), await first.ready('invoices')], [0, 30]);
 });

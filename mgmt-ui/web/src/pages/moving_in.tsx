@@ -15,6 +15,7 @@ import { QueueLink } from './links';
 import { MoveManyForm } from './move_many';
 import { ShovelForm } from './shovel_form';
 import { ShovelActions, shovelState } from './shovels';
+import { WholeMove } from './whole_move';
 
 const nameOf = (queue: Queue) => `move ${queue.name}`;
 const kBroker = /^(amqps?:\/\/[^/?]+)[^?]*(.*)$/;
@@ -76,6 +77,7 @@ export function MovingIn() {
   return (
     <>
       <Heading title="Move from RabbitMQ" />
+      <WholeMove />
       <Panel title="1. Definitions">
         <p>
           Run <code>rabbitmqctl export_definitions definitions.json</code> on RabbitMQ. Shovels and federation links in that file start

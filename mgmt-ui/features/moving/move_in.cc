@@ -7,7 +7,7 @@
 #include "broker/topology/amqp_uri.h"
 #include "broker/topology/definitions/argument_json.h"
 #include "mgmt-ui/base/body/json_body.h"
-#include "mgmt-ui/features/operations/route_list.h"
+#include "mgmt-ui/features/moving/route_list.h"
 
 namespace coney::management {
 
