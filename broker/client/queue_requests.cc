@@ -174,7 +174,7 @@ void delete_known_queue(ClientScope& client, const PermittedCommand& deletion,
     const auto deleted = [&client, then, record, messages = answer.messages](TopologyAnswer& done) {
       if (done.error) return client.fail(*done.error);
       log_removal(client, "deleted", *record, messages);
-      then(messages);
+      then(record->type == "stream" ? 0 : messages);  // As in RabbitMQ.
     };
     client.requests().ask_topology(deletion.of_queue(stored_id, agreed), nullptr,
                                    client.later(deleted));

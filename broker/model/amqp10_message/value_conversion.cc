@@ -87,7 +87,6 @@ class FieldEncoder {
       case Type::kTimestamp:
         return fixed('T', static_cast<std::uint64_t>(value.as_timestamp().value_or(0) / 1000), 8);
       case Type::kBinary:
-        return sized('x', value.data());
       case Type::kString:
       case Type::kSymbol:
         return sized('S', value.data());

@@ -49,6 +49,10 @@ struct InspectStream {};
 struct ActivateGroup {
   std::string name;
 };
+// For a moment no member is given the turn, because all are about to be cancelled. It needs
+// link_version::kTransfers.
+struct PauseGroups {};
+
 // Gives `leader`, `replicas` and `is_read_here` at once, as this node sees them, or kNoLeader.
 struct LocateStream {};
 
@@ -64,7 +68,7 @@ struct CopyEntries {
 
 struct StreamCall {
   std::variant<ReadEntries, FindStart, QueryTracked, StoreOffset, InspectStream, ActivateGroup,
-               LocateStream, CopyEntries>
+               LocateStream, CopyEntries, PauseGroups>
       what;
 };
 

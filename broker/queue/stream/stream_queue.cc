@@ -78,6 +78,8 @@ void StreamQueue::on_time() {
   if (replica_) replica_->on_time();
   reads_.end_until(host_.uptime());
   trimmer_.on_time();
+  if (host_.uptime() < groups_paused_until_) host_.wake_queue_at_uptime(id_, groups_paused_until_);
+  if (groups_.has_changes()) request_end_turn();
 }
 
 // ---- consumers ----
@@ -186,11 +188,10 @@ void StreamQueue::end_subscription(const ConsumerKey& key) {
   core_.cancel(key);
 }
 
-// As RabbitMQ says it, no messages went.
 QueueAnswer StreamQueue::answer(const DeleteCall& call) {
   if (call.if_empty && core_.count() != 0) return {.status = QueueStatus::kNotEmpty};
   if (call.if_unused && core_.consumer_count() != 0) return {.status = QueueStatus::kInUse};
-  return {.delete_now = true};
+  return {.messages = core_.count(), .delete_now = true};
 }
 
 void StreamQueue::measure(QueueGauges& gauges) {

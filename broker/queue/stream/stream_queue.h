@@ -131,6 +131,7 @@ class StreamQueue final : public Queue, public StoredQueue, private StreamSink {
   std::optional<QueueAnswer> answer(const CopyEntries& call, QueueCaller&& caller) {
     return importer_.take(call, std::move(caller));
   }
+  std::optional<QueueAnswer> answer(const PauseGroups& call, QueueCaller&& caller);
   static std::optional<QueueAnswer> answer(const LocateStream& call, QueueCaller&& caller);
 
   void join_group(ReplicaPlacement place);
@@ -149,7 +150,8 @@ class StreamQueue final : public Queue, public StoredQueue, private StreamSink {
   const QueuePosition initial_offset_;
   WaitingReads reads_{*this};
   ConsumerGroups groups_;
-  std::size_t readers_ = 0;  // The subscriptions of StreamReaders.
+  std::uint64_t groups_paused_until_ = 0;  // By QueueHost::uptime().
+  std::size_t readers_ = 0;                // The subscriptions of StreamReaders.
   Lifetime lifetime_;
 };
 

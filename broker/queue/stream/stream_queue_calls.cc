@@ -7,6 +7,7 @@ namespace coney {
 void StreamQueue::serve_readers() {
   reads_.end_due();
   if (!groups_.has_changes() || !may_answer()) return;
+  if (host_.uptime() < groups_paused_until_) return;
   for (const LinkNoticeMail& each : groups_.decide()) notify(each.consumer, each.notice);
 }
 
@@ -79,6 +80,14 @@ std::optional<QueueAnswer> StreamQueue::answer(const ActivateGroup& call,
                                                QueueCaller&& /*caller*/) {
   request_end_turn();
   return answer_with({.value = groups_.activate(call.name)});
+}
+
+std::optional<QueueAnswer> StreamQueue::answer(const PauseGroups& /*call*/,
+                                               QueueCaller&& /*caller*/) {
+  constexpr std::uint64_t kPause = 1000;
+  groups_paused_until_ = host_.uptime() + kPause;
+  host_.wake_queue_at_uptime(id_, groups_paused_until_);
+  return answer_with({});
 }
 
 // The proxy answers for a replicated stream.

@@ -55,6 +55,7 @@ void visit_parts(auto& fields, Part<CopyEntries> auto& one) {
   fields(one.offsets);
   fields(one.publishers);
 }
+void visit_parts(auto& /*fields*/, Part<PauseGroups> auto& /*one*/) {}
 void visit_parts(auto& fields, Part<StreamCall> auto& one) {
   fields(one.what);
 }

@@ -5,6 +5,7 @@
 
 #include "mgmt-ui/cli/command/columns.h"
 #include "mgmt-ui/cli/command/node_report.h"
+#include "mgmt-ui/cli/command/pid.h"
 #include "mgmt-ui/cli/command/stream_actions.h"
 #include "mgmt-ui/cli/commands/commands.h"
 #include "mgmt-ui/cli/erlang/environment_key.h"
@@ -230,8 +231,34 @@ Result<Term> lookup_leader(Context& context, const std::vector<Term>& arguments)
   return tuple({atom("ok"), tuple({atom("stream_leader"), arguments[0], arguments[1]})});
 }
 
+// In place of a process, the result is the text.
+Result<Term> string_to_pid(Context& /*context*/, const std::vector<Term>& arguments) {
+  if (!is_pid(arguments[0].text)) return bad_argument("rabbit_misc:string_to_pid", arguments);
+  return arguments[0];
+}
+
+Result<Term> end_connection(Context& context, const std::string& pid) {
+  const auto rows = context.node.list("/api/connections?columns=name,node");
+  if (!rows) return rows.error();
+  for (const json::object& row : *rows) {
+    if (pid_of(text_at(row, "node"), text_at(row, "name")) != pid) continue;
+    const auto closed = context.node.remove(api_path({"connections", text_at(row, "name")}));
+    if (!closed) return closed.error();
+  }
+  return atom("true");
+}
+
+template <bool kDrains>
+Result<Term> maintain(Context& context, const std::vector<Term>& /*arguments*/) {
+  const auto done = context.node.post(kDrains ? "/api/coney/drain" : "/api/coney/revive",
+                                      json::object{{"node", node_name(context)}});
+  if (!done) return done.error();
+  return atom("ok");
+}
+
 // RabbitMQ restarts a stream whose leader has ended.
-Result<Term> end_leader(Context& context, const std::vector<Term>& arguments) {
+Result<Term> end_process(Context& context, const std::vector<Term>& arguments) {
+  if (is_pid(arguments[0].text)) return end_connection(context, arguments[0].text);
   const std::vector<Term>& leader = arguments[0].elements;
   if (leader.size() != 3 || leader[0] != atom("stream_leader"))
     return bad_argument("exit", arguments);
@@ -291,7 +318,10 @@ constexpr Function kFunctions[] = {
     {"rabbit_access_control", "check_user_pass_login", 2, 2, check_login},
     {"rabbit_stream", "kill_connection", 1, 1, kill_connection},
     {"rabbit_stream_manager", "lookup_leader", 2, 2, lookup_leader},
-    {"", "exit", 2, 2, end_leader},
+    {"", "exit", 2, 2, end_process},
+    {"rabbit_misc", "string_to_pid", 1, 1, string_to_pid},
+    {"rabbit_maintenance", "drain", 0, 0, maintain<true>},
+    {"rabbit_maintenance", "revive", 0, 0, maintain<false>},
 };
 
 std::string known_functions() {

@@ -65,8 +65,10 @@ Reply restart_stream(Call& call) {
     if (is_here(one.key.connection) && is_stream_client(*one.connection->facts))
       keys.push_back(one.key);
   }
-  return Later([&call, id = stream->id, keys = std::move(keys)](Respond respond) {
-    cancel(call, id, keys, std::move(respond));
+  return Later([&call, id = stream->id, keys = std::move(keys)](const Respond& respond) {
+    const auto cancel_all = [=, &call](const QueueAnswer&) { cancel(call, id, keys, respond); };
+    if (keys.empty() || !call.services.has_transfers()) return cancel_all({});
+    call.services.ask(id, StreamCall{PauseGroups{}}, cancel_all);
   });
 }
 

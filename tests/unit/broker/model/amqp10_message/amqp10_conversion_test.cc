@@ -75,7 +75,7 @@ TEST(Amqp10To091, ConvertsEveryType) {
       {fixed(code::kFloat, 0x3fc00000), "k=f:3fc00000"},
       {fixed(code::kDouble, 0x4000000000000000), "k=d:4000000000000000"},
       {fixed(code::kTimestamp, 5999), "k=T:0000000000000005"},
-      {bin("\xff"), "k=x:ff"},
+      {bin("\xff"), "k=S:\xff"},
       {str("\xff"), "k=S:\xff"},
       {sym("s"), "k=S:s"},
       {list({yes, null_value}), "k=A:740156"},
@@ -116,7 +116,7 @@ TEST(Amqp10To091, SortsHeadersAndPrefersAnnotationsThenIds) {
                    sym("symbol"), yes, str(std::string(256, 'k')), yes}) +
       data);
   EXPECT_EQ(headers_of(message),
-            "a=S:first timestamp_in_ms=l:0000000000000001 x-message-id=x:69 x-z=S:annotation");
+            "a=S:first timestamp_in_ms=l:0000000000000001 x-message-id=S:i x-z=S:annotation");
 }
 
 TEST(Amqp10To091, AnIdThatIsTooLongBecomesAHeader) {
