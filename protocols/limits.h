@@ -53,6 +53,9 @@ inline constexpr std::size_t kFilterBytesOfSession = 2 * kMiB;
 inline constexpr std::size_t kShares = 256;
 // The size of their filters together. The filter is refused with 0x97.
 inline constexpr std::size_t kShareBytes = 128 * kKiB;
+// Packets for the overlapping subscriptions that match a message, if the client follows Mosquitto.
+// They share one packet.
+inline constexpr std::size_t kPacketsOfMessage = 16;
 // Filters whose retained messages are still due. The connection is closed with 0x97.
 inline constexpr std::size_t kDueRetainedFilters = 4 * kMiB;
 

@@ -108,8 +108,14 @@ void announce_connection_created(ClientConnection& connection, const ConnectionF
 }
 
 void announce_connection_closed(ClientConnection& connection) {
-  if (connection.shard().routes().has_event_listeners())
-    announce_connection("connection.closed", connection, {});
+  if (!connection.shard().routes().has_event_listeners()) return;
+  const ConnectionIdentity& identity = connection.identity();
+  amqp::Table fields;
+  if (traits_of(identity.protocol).is_named_by_client_id) {
+    fields = with_fields({{"port", identity.server.port()}}, socket_fields(identity, false));
+    fields.erase("ssl");
+  }
+  announce_connection("connection.closed", connection, std::move(fields));
 }
 
 void announce_channel(const char* key, ClientConnection& connection, ChannelNumber number) {

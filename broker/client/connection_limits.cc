@@ -72,6 +72,11 @@ bool ConnectionLimits::add_protocol_connection(ClientProtocol protocol,
   return true;
 }
 
+std::uint64_t ConnectionLimits::protocol_connections(ClientProtocol protocol) {
+  const std::lock_guard lock(mutex_);
+  return of_protocols_.at(family_of(protocol));
+}
+
 void ConnectionLimits::remove_protocol_connection(ClientProtocol protocol) {
   const std::lock_guard lock(mutex_);
   --of_protocols_.at(family_of(protocol));

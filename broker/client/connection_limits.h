@@ -30,6 +30,7 @@ class ConnectionLimits {
   bool add_vhost_connection(std::string_view vhost, std::optional<std::int64_t> limit);
   bool add_user_channel(std::string_view user, std::optional<std::int64_t> limit);
   bool add_protocol_connection(ClientProtocol protocol, std::optional<std::uint64_t> limit);
+  std::uint64_t protocol_connections(ClientProtocol protocol);
   void remove_protocol_connection(ClientProtocol protocol);
   void remove_node_connection();
   void remove_user_connection(std::string_view user);

@@ -234,6 +234,10 @@ struct Config {
   std::set<std::string, std::less<>> enabled_plugins;
   std::string plugins_file;  // It need not exist. The path is empty if a variable gives the names.
   std::optional<QueueDeduplication> queue_deduplication;  // See queue_deduplication_of().
+  bool has_relaxed_redeclaration = false;                 // Of quorum queues.
+  // The folders in which RabbitMQ has left its data; see loader/rabbitmq_data.h.
+  std::vector<std::string> rabbitmq_data;
+  bool ignores_rabbitmq_data = false;
 
   // Shovels and events
   // With the keys of a dynamic one, and `src-declarations` and `dest-declarations`: arrays of

@@ -41,6 +41,8 @@ struct MqttConfig {
   std::uint32_t max_packet_size = 16 << 20;
   std::uint32_t max_packet_size_before_login = 64 << 10;
   std::uint16_t topic_alias_maximum = 16;
+  // For clients without a login. If they are unset, the anonymous user applies.
+  std::optional<std::string> default_user, default_password;
   std::uint32_t qos0_backlog = 200;  // `mailbox_soft_limit`; 0 is no limit.
   std::optional<std::uint64_t> max_connections;
   std::chrono::milliseconds login_timeout{10'000};
@@ -67,6 +69,7 @@ struct StompConfig {
   std::string default_vhost = "/";
   std::string topic_exchange = "amq.topic";
   bool nack_requeues = true;
+  bool has_trailing_line_feed = true;
   bool implicit_connect = false;
   bool certificate_login = false;
   bool hides_server_info = false;

@@ -86,8 +86,10 @@ QueueSettingsPtr TopologyState::settings_of(const QueueRecord& queue) {
       vhost ? vhost->policies.match_queue(queue.name, type) : PolicyMatch{};
   QueueSettings settings = effective_settings(type, queue.arguments, policies);
   settings.purpose = purpose_of(queue.name, type == QueueType::kQuorum);
-  if (!settings.max_length && short_backlog_ != 0 && traits_of(queue).has_short_backlog)
+  if (!settings.max_length && short_backlog_ != 0 && traits_of(queue).has_short_backlog) {
     settings.max_length = short_backlog_;
+    settings.burst_bytes = QueueTraits::kBurstBytes;
+  }
   return settings_.share(std::move(settings));
 }
 

@@ -15,6 +15,16 @@ constexpr ConfigKey kMqttKeys[] = {
              "`guest` for MQTT if it is not set.",
      .set = [](Draft& d, const Name&,
                const Value& v) { d.config.mqtt.allow_anonymous = v.boolean; }},
+    {.key = "mqtt.default_user",
+     .section = Section::kMqtt,
+     .help = "As in RabbitMQ 3, takes the place of `anonymous_login_user` for MQTT, unless that is "
+             "`none`.",
+     .set = [](Draft& d, const Name&, const Value& v) { d.config.mqtt.default_user = v.text; }},
+    {.key = "mqtt.default_pass",
+     .section = Section::kMqtt,
+     .help = "The password of `mqtt.default_user`.",
+     .secret = true,
+     .set = [](Draft& d, const Name&, const Value& v) { d.config.mqtt.default_password = v.text; }},
     {.key = "mqtt.vhost",
      .section = Section::kMqtt,
      .fallback = "/",
@@ -55,6 +65,11 @@ constexpr ConfigKey kMqttKeys[] = {
            d.config.mqtt.max_session_expiry =
                v.infinite ? std::nullopt : std::optional(at_most_largest<std::uint32_t>(v));
          }},
+    {.key = "mqtt.subscription_ttl",
+     .section = Section::kMqtt,
+     .help = "RabbitMQ 3's form of `mqtt.max_session_expiry_interval_seconds`, which takes "
+             "precedence: milliseconds, or `undefined` for no limit.",
+     .set = [](Draft& d, const Name&, const Value& v) { d.mqtt_subscription_ttl = v.text; }},
     {.key = "mqtt.max_packet_size_authenticated",
      .section = Section::kMqtt,
      .value = {.type = Type::kBytes, .minimum = 1},
@@ -87,7 +102,7 @@ constexpr ConfigKey kMqttKeys[] = {
      .value = {.type = Type::kInteger, .minimum = 0},
      .fallback = "200",
      .help = "Number of QoS 0 messages that may wait for a slow client with a clean session before "
-             "messages are dropped; 0 means no limit.",
+             "messages are dropped; 0 means no limit. A backlog of up to 4 MiB is always kept.",
      .set = [](Draft& d, const Name&,
                const Value& v) { d.config.mqtt.qos0_backlog = at_most_largest<std::uint32_t>(v); }},
     {.key = "mqtt.max_connections",

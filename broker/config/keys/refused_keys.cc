@@ -16,8 +16,6 @@ constexpr std::string_view kOnlyFiles = "certificates and keys are read from PEM
 constexpr std::string_view kNoRevocation = "certificate revocation lists are not checked";
 constexpr std::string_view kNoTrustStore =
     "client certificates are verified only against the authorities in ssl_options.cacertfile";
-constexpr std::string_view kAnonymousLogin =
-    "as in RabbitMQ 4, anonymous_login_user and anonymous_login_pass apply to MQTT";
 
 constexpr ConfigKey refused(std::string_view key, std::string_view accepted, std::string_view why) {
   return {.key = key,
@@ -46,7 +44,6 @@ constexpr ConfigKey kRefusedKeys[] = {
     refused("web_mqtt.ssl.crl_check", "false", kNoRevocation),
     refused("web_stomp.ssl.cert", kNothing, kOnlyFiles),
     refused("web_stomp.ssl.crl_check", "false", kNoRevocation),
-    refused("mqtt.default_user", "guest", kAnonymousLogin),
     refused("auth_ldap.queries.$name", kNothing,
             "the queries are vhost_access, resource_access, topic_access and tags"),
     refused("auth_http.ssl_options.crl_check", "false", kNoRevocation),

@@ -29,7 +29,9 @@ struct QueueSettings {
   std::optional<std::int64_t> expires;
   std::optional<std::int64_t> max_length;        // ready messages
   std::optional<std::int64_t> max_length_bytes;  // of bodies; of a stream: of everything
-  std::int64_t max_priority = 0;                 // 0: a classic queue without priorities
+  // max_length does not apply to a backlog that takes less memory than this.
+  std::uint64_t burst_bytes = 0;
+  std::int64_t max_priority = 0;  // 0: a classic queue without priorities
   Overflow overflow = Overflow::kDropHead;
   std::optional<std::string> dead_letter_exchange;
   std::optional<std::string> dead_letter_routing_key;

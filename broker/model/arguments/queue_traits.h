@@ -15,6 +15,8 @@ struct QueueTraits {
   bool tells_expiry = false;
   // Without a length limit of its own, it has that of Topology::set_short_backlog().
   bool has_short_backlog = false;
+  // A publisher can be this far ahead even of a consumer that reads at full speed.
+  static constexpr std::uint64_t kBurstBytes = std::uint64_t{4} << 20;
   bool is_exported = true;
 };
 

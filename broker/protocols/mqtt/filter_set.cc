@@ -50,13 +50,15 @@ void FilterSet::count(std::string_view filter, const mqtt::SubscriptionOptions& 
 }
 
 FilterSet::Match FilterSet::match(const MqttView& message, Source source,
-                                  std::string_view client_id, bool by_key) const {
+                                  std::string_view client_id, bool by_key,
+                                  std::vector<mqtt::SubscriptionOptions>* each) const {
   const MqttTrailer& trailer = message.trailer();
   const std::string_view topic = message.routed_topic(), key = message.message().routing_key();
   const bool by_topic = trailer.topic.size() > key.size() || (trailer.is_from_mqtt && !by_key);
   const bool is_confusable = by_topic && (!trailer.topic.empty() || topic.starts_with('$'));
   const std::uint8_t usual_qos = source == Source::kQos0 ? 0 : 1;
-  if (unusual_ == 0 && !is_confusable && source != Source::kShared) return {.qos = usual_qos};
+  if (unusual_ == 0 && !each && !is_confusable && source != Source::kShared)
+    return {.qos = usual_qos};
 
   Match match{.is_wanted = false};
   bool is_explained = is_confusable;  // The routing has a reason, even if no subscription wants it.
@@ -68,6 +70,7 @@ FilterSet::Match FilterSet::match(const MqttView& message, Source source,
     is_explained = true;
     if (options.no_local && !trailer.is_retained_copy && trailer.publisher == client_id) return;
     match.is_wanted = true;
+    if (each) each->push_back(options);
     match.qos = std::max(match.qos, options.qos);
     match.retain_as_published = match.retain_as_published || options.retain_as_published;
     if (options.id != 0) match.ids.push_back(options.id);

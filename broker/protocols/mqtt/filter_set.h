@@ -41,9 +41,10 @@ class FilterSet {
 
   // A message that matches no filter in any way is wanted: it comes from a binding that an operator
   // has added, or from a subscription that has ended since. With `by_key`, a message of MQTT is
-  // matched like any other.
-  Match match(const MqttView& message, Source source, std::string_view client_id,
-              bool by_key) const;
+  // matched like any other. Unless `each` is null, it gets the options of all subscriptions that
+  // match.
+  Match match(const MqttView& message, Source source, std::string_view client_id, bool by_key,
+              std::vector<mqtt::SubscriptionOptions>* each = nullptr) const;
 
  private:
   using Filters = std::map<std::string, Subscription, std::less<>>;

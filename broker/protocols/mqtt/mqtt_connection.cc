@@ -79,6 +79,7 @@ std::size_t MqttConnection::take(std::string_view bytes) {
     const std::size_t size = take_one(left);
     if (size == 0) break;
     left.remove_prefix(size);
+    traffic_.count_packet(MqttTraffic::kReceived, size);
   }
   if (is_running() && session()) session()->end_publishing();
   return bytes.size() - left.size();
@@ -108,6 +109,9 @@ std::size_t MqttConnection::take_one(std::string_view bytes) {
   } else if (read.status == kPacket && !is_running()) {
     take_connect(read.packet);
     return read.size;
+  } else if (const std::size_t joined =
+                 kind == mqtt::Kind::kSubscribe ? session()->take_subscriptions(bytes) : 0) {
+    return joined;
   } else if (read.status == kPacket && session()->take(read.packet, bytes)) {
     if (session()->scope().rights().has_questions()) ask_backend(read.packet);
     return read.size;
@@ -163,6 +167,7 @@ void MqttConnection::accept(bool session_present, std::string_view properties) {
 
 void MqttConnection::write(std::string_view packet) {
   if (packet.size() > largest_packet_) return;
+  if (!packet.empty()) traffic_.count_packet(MqttTraffic::kSent, packet.size());
   output().append(packet);
   output_changed();
 }

@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "broker/client/client_connection.h"
+#include "broker/protocols/mqtt/state/mqtt_traffic.h"
 #include "protocols/mqtt/packet.h"
 
 namespace coney {
@@ -29,6 +30,7 @@ class MqttConnection final : public ClientConnection {
   // ---- for the session ----
   // REQUIRES: CONNECT has named one.
   mqtt::Version version() const { return *version_; }
+  MqttTraffic& traffic() { return traffic_; }
   bool is_running() const { return state() == State::kRunning; }
   // Does nothing once the connection is closing.
   void send(std::string_view packet);
@@ -75,6 +77,7 @@ class MqttConnection final : public ClientConnection {
   std::optional<mqtt::Reason> closes_for_;
   std::uint32_t largest_packet_ = UINT32_MAX;  // That the client takes.
   bool is_accepted_ = false;
+  MqttTraffic traffic_;  // The part that the MqttService has not been given yet.
 };
 
 }  // namespace coney

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "broker/protocols/mqtt/mqtt_session.h"
+#include "protocols/limits.h"
 
 namespace coney {
 namespace {
@@ -36,11 +37,19 @@ void MqttDeliveries::deliver(const Consumer& consumer, DeliveryTag first, bool r
   const bool by_key =
       session_.config().matches_routing_keys ||
       (source != FilterSet::Source::kShared && session_.hold().record().is_imported);
+  const bool splits =
+      session_.hold().record().follows_mosquitto && session_.version() == mqtt::Version::k5;
+  std::vector<mqtt::SubscriptionOptions> overlapping;
   for (const MessageRef& message : messages) {
+    overlapping.clear();
     const DeliveryTag tag = consumer.no_ack ? 0 : first++;
     const MqttView view(*message);
     const MqttTrailer& trailer = view.trailer();
-    FilterSet::Match match = filters.match(view, source, session_.client_id(), by_key);
+    FilterSet::Match match =
+        filters.match(view, source, session_.client_id(), by_key,
+                      splits && !trailer.is_retained_copy ? &overlapping : nullptr);
+    if (const auto id = RetainedFeed::subscription_of(trailer))
+      match.ids.assign(*id == 0 ? 0 : 1, *id);
     if ((trailer.retain && !session_.retained().admits(view)) || !match.is_wanted) {
       settle_later(tag, Settlement::kAcknowledge);
       continue;
@@ -52,14 +61,46 @@ void MqttDeliveries::deliver(const Consumer& consumer, DeliveryTag first, bool r
                       redelivered && qos != 0,
                       source == FilterSet::Source::kShared,
                       std::move(match.ids)};
-    if ((tag != 0 && !waiting_.empty()) || !try_to_send(view, message, outgoing))
+    if (overlapping.size() > 1 && overlapping.size() <= limit::kPacketsOfMessage) {
+      send_for_each(view, message, outgoing, overlapping);
+    } else if ((tag != 0 && !waiting_.empty()) || !try_to_send(view, message, outgoing)) {
       waiting_.emplace_back(message, std::move(outgoing));
+    }
   }
+}
+
+// The packet with the highest QoS comes last, and its acknowledgement settles the message.
+void MqttDeliveries::send_for_each(const MqttView& view, const MessageRef& message,
+                                   const Outgoing& whole,
+                                   std::vector<mqtt::SubscriptionOptions>& subscriptions) {
+  std::ranges::sort(subscriptions, {},
+                    [](const auto& each) { return std::pair(each.qos, each.id); });
+  auto left = static_cast<std::uint8_t>(subscriptions.size());
+  for (const mqtt::SubscriptionOptions& options : subscriptions) {
+    Outgoing one = whole;
+    one.copy = --left;
+    if (one.copy != 0) one.tag = 0;
+    // Only one packet id can derive from the message's position, and QoS 2 needs that.
+    const std::uint8_t highest = one.copy != 0 && derives_ids_ ? 1 : 2;
+    one.qos = std::min({whole.qos, options.qos, highest});
+    one.retain = whole.retain && options.retain_as_published;
+    one.subscription_ids.assign(options.id == 0 ? 0 : 1, options.id);
+    if ((whole.tag != 0 && !waiting_.empty()) || !try_to_send(view, message, one))
+      waiting_.emplace_back(message, std::move(one));
+  }
+}
+
+void MqttDeliveries::send_unqueued(const MessageRef& message,
+                                   const mqtt::SubscriptionOptions& options, bool retain) {
+  Outgoing outgoing{.retain = retain || options.retain_as_published};
+  if (options.id != 0) outgoing.subscription_ids.push_back(options.id);
+  write(MqttView(*message), message, outgoing, 0);
 }
 
 bool MqttDeliveries::try_to_send(const MqttView& view, const MessageRef& message,
                                  const Outgoing& outgoing) {
-  const std::uint64_t token = outgoing.qos == 2 ? view.trailer().token : 0;
+  const std::uint64_t token =
+      outgoing.qos == 2 ? view.trailer().token ^ std::uint64_t{outgoing.copy} << 1 : 0;
   if (token != 0 && has_token(token)) {
     settle_later(outgoing.tag, Settlement::kAcknowledge);
     return true;
@@ -90,7 +131,7 @@ bool MqttDeliveries::is_in_use(mqtt::PacketId id) {
 mqtt::PacketId MqttDeliveries::choose_id(const Outgoing& outgoing) {
   if (in_flight_.size() + session_.hold().record().released.size() >= window_) return 0;
   mqtt::PacketId id = 0;
-  if (derives_ids_ && !outgoing.is_shared) {
+  if (derives_ids_ && !outgoing.is_shared && outgoing.copy == 0) {
     constexpr std::uint64_t kBetweenLevels = 7919;
     const Unacked* delivery = session_.subscriptions().unacked().find(outgoing.tag);
     const QueuePosition position = delivery ? delivery->position : 0;
@@ -153,6 +194,8 @@ void MqttDeliveries::write_packet(const mqtt::PublishHead& head, const MessageRe
   OutputBuffer& output = session_.connection().output();
   const std::string_view body = message->body();
   const std::size_t size = head.packet_size(), of_head = size - body.size();
+  session_.connection().traffic().count_packet(MqttTraffic::kSent, size);
+  session_.connection().traffic().count_message(MqttTraffic::kSent, body.size());
   if (size < OutputBuffer::kReferenceFrom) {
     char* const to = output.reserve(size);
     head.store(to);
@@ -218,6 +261,7 @@ void MqttDeliveries::take(mqtt::Kind kind, const mqtt::Acknowledgement& answer) 
   in_flight_.erase(found);
   if (message.token != 0 && !mqtt::is_failure(answer.reason)) return take_received(message);
   send_waiting();
+  if (message.tag == 0) return;
   session_.subscriptions().settlements().settle(
       message.tag, false,
       mqtt::is_failure(answer.reason) ? Settlement::kReject : Settlement::kAcknowledge);

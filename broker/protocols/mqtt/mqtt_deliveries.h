@@ -32,6 +32,9 @@ class MqttDeliveries {
   // See ChannelOutput::send_deliveries().
   void deliver(const Consumer& consumer, DeliveryTag first, bool redelivered,
                std::span<const MessageRef> messages);
+  // Sends a message of the broker's own with QoS 0.
+  void send_unqueued(const MessageRef& message, const mqtt::SubscriptionOptions& options,
+                     bool retain);
   // PUBACK, PUBREC or PUBCOMP
   void take(mqtt::Kind kind, const mqtt::Acknowledgement& answer);
   // Settles the deliveries that need no answer of the client.
@@ -47,6 +50,7 @@ class MqttDeliveries {
     bool is_duplicate = false;
     bool is_shared = false;
     decltype(FilterSet::Match::ids) subscription_ids{};
+    std::uint8_t copy = 0;  // Numbers the further packets for overlapping subscriptions from 1.
   };
   // A message with QoS 1 or 2 that awaits PUBACK or PUBREC.
   struct InFlight {
@@ -58,6 +62,8 @@ class MqttDeliveries {
   // Returns false if the message has to wait for the window, for its packet id, or for the
   // PUBREC of the client's own PUBLISH.
   bool try_to_send(const MqttView& view, const MessageRef& message, const Outgoing& outgoing);
+  void send_for_each(const MqttView& view, const MessageRef& message, const Outgoing& whole,
+                     std::vector<mqtt::SubscriptionOptions>& subscriptions);
   bool has_token(std::uint64_t token);
   bool is_in_use(mqtt::PacketId id);
   // Returns 0 if the message can have no id now.

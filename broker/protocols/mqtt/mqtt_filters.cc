@@ -43,8 +43,8 @@ struct MqttFilters::Request {
   };
 
   std::optional<mqtt::Kind> answer{};  // A session that goes on gets none.
-  mqtt::PacketId id = 0;
-  std::uint64_t began = 0;  // By Shard::uptime().
+  std::vector<std::pair<mqtt::PacketId, std::size_t>> packets{};  // With their numbers of items.
+  std::uint64_t began = 0;                                        // By Shard::uptime().
   std::vector<Item> items{};
   std::vector<mqtt::Reason> reasons{};  // For each item.
   MaybeError refusal{};
@@ -107,12 +107,17 @@ MaybeError MqttFilters::check(const BindingRecord& binding, bool subscribes) {
   return first;
 }
 
-bool MqttFilters::begin_request(const mqtt::Subscribe& packet, mqtt::Kind answer) {
+bool MqttFilters::begin_request(std::span<const mqtt::Subscribe> packets, mqtt::Kind answer) {
   const bool subscribes = answer == mqtt::Kind::kSuback;
-  auto request = std::make_unique<Request>(Request{answer, packet.id});
+  auto request = std::make_unique<Request>(Request{answer});
+  std::vector<mqtt::Subscribe::Item> items;
+  for (const mqtt::Subscribe& packet : packets) {
+    request->packets.emplace_back(packet.id, packet.items.size());
+    items.insert(items.end(), packet.items.begin(), packet.items.end());
+  }
   FilterLoad load = own_.load();
   for (const auto& [filter, set] : shared_) load.add(filter);
-  for (auto [filter, options] : packet.items) {
+  for (auto [filter, options] : items) {
     const bool is_shared = mqtt::is_shared(filter);
     if (is_bridge_ && !is_shared) options.no_local = options.retain_as_published = true;
     // A message that the client has not released could go to another member meanwhile.
@@ -133,7 +138,8 @@ bool MqttFilters::begin_request(const mqtt::Subscribe& packet, mqtt::Kind answer
     request->items.push_back({std::move(kept), options});
     if (!request->refusal) request->refusal = std::move(error);
   }
-  if (session_.scope().rights().has_questions()) return false;
+  if (session_.scope().rights().has_questions() || (packets.size() > 1 && request->refusal))
+    return false;
   request_ = std::move(request);
   request_->began = session_.scope().shard().uptime();
   return true;
@@ -148,8 +154,8 @@ bool MqttFilters::is_overdue() const {
 
 // ---- subscribing ----
 
-void MqttFilters::subscribe(const mqtt::Subscribe& packet) {
-  if (!begin_request(packet, mqtt::Kind::kSuback)) return;
+bool MqttFilters::subscribe(std::span<const mqtt::Subscribe> packets) {
+  if (!begin_request(packets, mqtt::Kind::kSuback)) return false;
   for (std::size_t n = 0; n != request_->items.size(); ++n) {
     const auto& [filter, options] = request_->items[n];
     if (mqtt::is_shared(filter) && !mqtt::is_failure(request_->reasons[n]))
@@ -158,6 +164,7 @@ void MqttFilters::subscribe(const mqtt::Subscribe& packet) {
   // A retained message that came before the request is not to arrive as a live one, too.
   session_.publisher().after_retained_messages(
       [this] { save_shares(&MqttFilters::plan_subscriptions); });
+  return true;
 }
 
 mqtt::Reason MqttFilters::add_share(const mqtt::Subscribe::Item& item) {
@@ -188,6 +195,7 @@ void MqttFilters::plan_own(const std::string& filter, const mqtt::SubscriptionOp
   const FilterSet::Subscription* old = own_.find(filter);
   if (options.retain_handling == kAlways || (options.retain_handling == kIfNew && !old))
     session_.retained().add(filter);
+  session_.system_topics().add(filter);
   BindingRecord binding = binding_for(filter, options);
   plan_queue(binding.destination, tag_for(options.qos), own_queue(options.qos));
   plan_binding<Bind>(binding);
@@ -257,8 +265,10 @@ void MqttFilters::restore() {
                                 queue->record->name);
     for (const BindingPtr& binding : queue->incoming) {
       const std::string filter = filter_of_binding(*binding);
-      if (binding->source == session_.config().exchange && mqtt::is_filter(filter))
+      if (binding->source == session_.config().exchange && mqtt::is_filter(filter)) {
         own_.put(filter, {options_of_binding(*binding), binding});
+        session_.system_topics().add(filter);
+      }
     }
   }
   for (const SharedSubscription& subscription : session_.hold().record().shares)
@@ -269,7 +279,7 @@ void MqttFilters::restore() {
 // ---- unsubscribing ----
 
 void MqttFilters::unsubscribe(const mqtt::Subscribe& packet) {
-  if (!begin_request(packet, mqtt::Kind::kUnsuback)) return;
+  if (!begin_request({&packet, 1}, mqtt::Kind::kUnsuback)) return;
   session_.publisher().after_own_messages([this] { plan_unsubscriptions(); });
 }
 
@@ -350,9 +360,14 @@ void MqttFilters::look_up_retained() {
 
 void MqttFilters::answer() {
   const std::unique_ptr<Request> request = std::move(request_);
+  session_.system_topics().send_if_due();
   if (!request->answer) return session_.retained().begin();
-  session_.connection().send(mqtt::subscription_answer(*request->answer, session_.version(),
-                                                       request->id, request->reasons));
+  std::span<const mqtt::Reason> reasons = request->reasons;
+  for (const auto& [id, count] : request->packets) {
+    session_.connection().send(
+        mqtt::subscription_answer(*request->answer, session_.version(), id, reasons.first(count)));
+    reasons = reasons.subspan(count);
+  }
   if (const auto refused = std::ranges::count(request->reasons, mqtt::Reason::kQuotaExceeded)) {
     log::warning(log::Category::kConnection,
                  "connection {}: {} topic filters are refused, because they are too deep or the "
@@ -371,8 +386,9 @@ std::string MqttFilters::failed_answer(mqtt::Reason reason) const {
   if (!request_ || request_->answer != mqtt::Kind::kSuback ||
       reason != mqtt::Reason::kImplementationSpecificError)
     return {};
-  return mqtt::subscription_answer(*request_->answer, session_.version(), request_->id,
-                                   std::vector(request_->items.size(), reason));
+  const auto [id, count] = request_->packets.front();
+  return mqtt::subscription_answer(*request_->answer, session_.version(), id,
+                                   std::vector(count, reason));
 }
 
 }  // namespace coney

@@ -26,7 +26,9 @@ class MqttFilters {
   MqttFilters(MqttSession& session, bool is_bridge);
   ~MqttFilters();
 
-  void subscribe(const mqtt::Subscribe& packet);
+  // Returns false, and does nothing, if a login backend has to be asked first, or if one of several
+  // packets is refused.
+  bool subscribe(std::span<const mqtt::Subscribe> packets);
   void unsubscribe(const mqtt::Subscribe& packet);
   // Takes up the subscriptions of a session that goes on.
   void restore();
@@ -36,6 +38,7 @@ class MqttFilters {
   // one.
   std::string failed_answer(mqtt::Reason reason) const;
 
+  const FilterSet::Subscription* find(std::string_view filter) const { return own_.find(filter); }
   bool has_no_local() const { return own_.has_no_local(); }
   std::pair<const FilterSet&, FilterSet::Source> of_consumer(const Consumer& consumer) const;
   // Returns null unless the client has a subscription with this routed filter, and its queue
@@ -49,8 +52,8 @@ class MqttFilters {
   BindingRecord binding_for(std::string_view filter,
                             const mqtt::SubscriptionOptions& options) const;
   MaybeError check(const BindingRecord& binding, bool subscribes);
-  // Returns false if a login backend has to be asked first.
-  bool begin_request(const mqtt::Subscribe& packet, mqtt::Kind answer);
+  // See subscribe() for the result.
+  bool begin_request(std::span<const mqtt::Subscribe> packets, mqtt::Kind answer);
   mqtt::Reason add_share(const mqtt::Subscribe::Item& item);
   void plan_own(const std::string& filter, const mqtt::SubscriptionOptions& options);
   void plan_share(const SharedSubscription& subscription);

@@ -7,12 +7,14 @@
 #include "broker/config/config.h"
 #include "broker/model/auth/sasl.h"
 #include "broker/topology/catalog.h"
+#include "protocols/mqtt/mending.h"
 
 namespace coney {
 
 MqttLogin::MqttLogin(const mqtt::Packet& packet, Admission::Environment environment,
                      ConnectionIdentity& identity, const HttpLogin* http_login)
-    : body_(packet.body),
+    : habits_(mqtt_habits_in(environment.catalog)),
+      body_(mqtt::mend(packet, {}, {.slips = habits_ == MqttHabits::kRabbitMq}).body),
       fault_(mqtt::decode({packet.first, body_}, connect_)),
       admission_(std::move(environment), identity),
       identity_(identity),
@@ -59,7 +61,8 @@ std::optional<MqttLogin::Refusal> MqttLogin::check_client_id() const {
   using enum MqttConfig::ClientIdFrom;
   const mqtt::Version version = *connect_.version;
   if (connect_.client_id.empty() && version != mqtt::Version::k5 &&
-      (version == mqtt::Version::k31 || !connect_.clean_start))
+      ((version == mqtt::Version::k31 && habits_ != MqttHabits::kRabbitMq) ||
+       !connect_.clean_start))
     return Refusal{mqtt::Reason::kClientIdNotValid, "the client id is empty"};
   const MqttConfig& settings = config().mqtt;
   if (settings.client_id_from == kNowhere || !admission_.has_verified_certificate())
@@ -77,7 +80,9 @@ std::optional<std::string> MqttLogin::find_credentials(Credentials& into) {
   vhost_ = mapped_vhost("mqtt_port_to_vhost_mapping", std::to_string(identity_.server.port()))
                .value_or(settings.vhost);
   identity_.auth_mechanism = to_string(SaslMechanism::kPlain);
-  if (connect_.user || connect_.password) {
+  const bool is_blank =
+      connect_.user.value_or("").empty() && connect_.password.value_or("").empty();
+  if (habits_ == MqttHabits::kMosquitto ? !is_blank : connect_.user || connect_.password) {
     identity_.user = connect_.user.value_or("");
     if (!connect_.user || !connect_.password) return "a user name needs a password, and vice versa";
     into = {identity_.user, std::string(*connect_.password)};
@@ -93,7 +98,8 @@ std::optional<std::string> MqttLogin::find_credentials(Credentials& into) {
     identity_.auth_mechanism = to_string(SaslMechanism::kAnonymous);
     if (!settings.allow_anonymous || config().user_without_login.empty())
       return "the client has no credentials, and anonymous logins are turned off";
-    into = {config().user_without_login, config().anonymous_password};
+    into = {settings.default_user.value_or(config().user_without_login),
+            settings.default_password.value_or(config().anonymous_password)};
     return std::nullopt;
   }
   const std::size_t colon = into.user.rfind(':');

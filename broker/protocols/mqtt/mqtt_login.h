@@ -7,6 +7,7 @@
 
 #include "broker/base/transport/transport.h"
 #include "broker/client/admission.h"
+#include "broker/protocols/mqtt/compatibility.h"
 #include "protocols/mqtt/client_packets.h"
 
 namespace coney {
@@ -41,6 +42,7 @@ class MqttLogin {
   std::optional<std::string> mapped_vhost(std::string_view parameter, std::string_view key) const;
   void enter_vhost(const Admission::Result& login);
 
+  const MqttHabits habits_;
   const std::string body_;
   mqtt::Connect connect_;
   mqtt::MaybeFault fault_;

@@ -9,6 +9,7 @@
 #include "broker/model/arguments/resource_text.h"
 #include "broker/model/message/stored_message.h"
 #include "broker/model/message/trailer_fields.h"
+#include "broker/protocols/mqtt/compatibility.h"
 #include "broker/protocols/mqtt/state/queue_names.h"
 #include "broker/protocols/mqtt/state/session_queues.h"
 #include "broker/protocols/mqtt/state/wills.h"
@@ -87,10 +88,7 @@ void MqttSession::claim(const mqtt::Connect& connect) {
       .is_connected = true,
       .expiry = allowed_expiry(lasts_in_version_3 ? SessionRecord::kNever
                                                   : connect.properties.session_expiry.value_or(0))};
-  const Catalog::GlobalParameters& parameters = scope().catalog().global_parameters();
-  const auto compatibility = parameters.find("mqtt_compatibility");
-  wanted.follows_mosquitto =
-      compatibility != parameters.end() && compatibility->second->value == R"("mosquitto")";
+  wanted.follows_mosquitto = mqtt_habits_in(scope().catalog()) == MqttHabits::kMosquitto;
   if (connect.will) add_will(*connect.will, wanted);
   if (scope().rights().has_questions()) return;
   const std::string properties = connack_properties(connect, wanted.expiry);
@@ -153,11 +151,47 @@ std::string MqttSession::connack_properties(const mqtt::Connect& connect,
 
 // ---- packets ----
 
+mqtt::Mended MqttSession::mend(const mqtt::Packet& packet) {
+  return mqtt::mend(
+      packet, version(),
+      {config().matches_routing_keys, mqtt_habits_in(scope().catalog()) == MqttHabits::kRabbitMq});
+}
+
 template <typename Decoded, typename Handle>
 void MqttSession::decode(const mqtt::Packet& packet, Handle handle) {
   Decoded decoded;
   const mqtt::MaybeFault fault = mqtt::decode(packet, version(), decoded);
-  fault ? connection_.disconnect(*fault) : handle(decoded);
+  if (!fault) [[likely]]
+    return handle(decoded);
+  const mqtt::Mended mended = mend(packet);
+  if (mqtt::decode(mended.packet(), version(), decoded = {})) return connection_.disconnect(*fault);
+  if constexpr (requires { decoded.id; }) decoded.id = mended.had_no_id ? 0 : decoded.id;
+  handle(decoded);
+}
+
+// Each request waits for the cluster, so the packets that have come together share one.
+std::size_t MqttSession::take_subscriptions(std::string_view bytes) {
+  constexpr std::size_t kMostBytes = std::size_t{16} << 10;
+  std::vector<mqtt::Subscribe> packets;
+  std::size_t size = 0;
+  while (joins_subscriptions_) {
+    const mqtt::PacketRead read = mqtt::read_packet(
+        bytes.substr(size), std::min<std::size_t>(kMostBytes - size, config().max_packet_size));
+    mqtt::Subscribe packet;
+    if (read.packet.kind() != mqtt::Kind::kSubscribe ||
+        mqtt::decode(read.packet, version(), packet))
+      break;
+    packets.push_back(std::move(packet));
+    size += read.size;
+  }
+  if (packets.size() < 2) return 0;
+  end_publishing();
+  if (filters_.subscribe(packets)) {
+    connection_.traffic().counts[MqttTraffic::kReceived] += packets.size() - 1;
+    return size;
+  }
+  joins_subscriptions_ = scope().rights().has_questions();
+  return 0;
 }
 
 bool MqttSession::take(const mqtt::Packet& packet, std::string_view bytes) {
@@ -167,7 +201,10 @@ bool MqttSession::take(const mqtt::Packet& packet, std::string_view bytes) {
     if (!bytes.empty() && !hold_.is_verified()) return false;
     if (!bytes.empty() && !publisher_.has_room_for(packet)) return false;
     if (!publisher_.has_reserved(packet, bytes)) return false;
-    decode<mqtt::Publish>(packet, [this](mqtt::Publish& publish) { publisher_.publish(publish); });
+    decode<mqtt::Publish>(packet, [this](mqtt::Publish& publish) {
+      connection_.traffic().count_message(MqttTraffic::kReceived, publish.payload.size());
+      publisher_.publish(publish);
+    });
     return true;
   }
   end_publishing();
@@ -177,10 +214,10 @@ bool MqttSession::take(const mqtt::Packet& packet, std::string_view bytes) {
     });
   } else if (kind == kSubscribe || kind == kUnsubscribe) {
     decode<mqtt::Subscribe>(packet, [this, kind](const mqtt::Subscribe& request) {
-      kind == kSubscribe ? filters_.subscribe(request) : filters_.unsubscribe(request);
+      kind == kSubscribe ? void(filters_.subscribe({&request, 1})) : filters_.unsubscribe(request);
     });
   } else if (kind == kPingreq) {
-    const mqtt::MaybeFault fault = mqtt::check_ping(packet);
+    const mqtt::MaybeFault fault = mqtt::check_ping(mend(packet).packet());
     fault ? connection_.disconnect(*fault) : connection_.send(mqtt::kPingResponse);
   } else if (kind == kDisconnect) {
     decode<mqtt::Disconnect>(packet, std::bind_front(&MqttSession::take_disconnect, this));
@@ -235,6 +272,7 @@ void MqttSession::end(bool is_taken_over) {
   }
   if (hold_.lasts() && is_useless()) record.expiry = 0;
   retained_.leave_rest_to_successor();
+  system_topics_.add_counts();
   hold_.release(publisher_.take_unrouted());
 }
 
@@ -275,6 +313,7 @@ void MqttSession::send_return(const MessageRef& /*message*/) {
 }
 
 void MqttSession::on_tick() {
+  system_topics_.tick();
   if (filters_.is_overdue())
     disconnect_later(mqtt::Reason::kServerUnavailable, "the cluster has not answered in time");
 }

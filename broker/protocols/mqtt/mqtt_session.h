@@ -15,6 +15,8 @@
 #include "broker/protocols/mqtt/mqtt_publisher.h"
 #include "broker/protocols/mqtt/retained_feed.h"
 #include "broker/protocols/mqtt/session_hold.h"
+#include "broker/protocols/mqtt/system_topics.h"
+#include "protocols/mqtt/mending.h"
 
 namespace coney {
 
@@ -33,6 +35,8 @@ class MqttSession final : public ClientChannel {
   // again when parsing goes on. A packet that leaves questions for a login backend has had no
   // effect.
   bool take(const mqtt::Packet& packet, std::string_view bytes);
+  // Takes several SUBSCRIBE packets at the beginning of `bytes`, and returns their size, or 0.
+  std::size_t take_subscriptions(std::string_view bytes);
   // Gives up the client id. REQUIRES: the channel has been released.
   void end(bool is_taken_over = false);
 
@@ -46,6 +50,7 @@ class MqttSession final : public ClientChannel {
   MqttPublisher& publisher() { return publisher_; }
   MqttFilters& filters() { return filters_; }
   MqttDeliveries& deliveries() { return deliveries_; }
+  SystemTopics& system_topics() { return system_topics_; }
   RetainedFeed& retained() { return retained_; }
   // Whether the client may resume, or end, a session that has this queue.
   MaybeError check_takeover(const std::string& queue, bool clean_start);
@@ -104,6 +109,7 @@ class MqttSession final : public ClientChannel {
   std::string connack_properties(const mqtt::Connect& connect, std::uint32_t expiry) const;
   template <typename Decoded, typename Handle>
   void decode(const mqtt::Packet& packet, Handle handle);
+  mqtt::Mended mend(const mqtt::Packet& packet);
   void take_disconnect(const mqtt::Disconnect& disconnect);
 
   MqttConnection& connection_;
@@ -115,6 +121,8 @@ class MqttSession final : public ClientChannel {
   MqttFilters filters_;
   MqttDeliveries deliveries_;
   RetainedFeed retained_{*this};
+  SystemTopics system_topics_{*this};
+  bool joins_subscriptions_ = true;  // Until one is refused.
 };
 
 }  // namespace coney

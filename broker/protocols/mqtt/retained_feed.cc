@@ -107,13 +107,14 @@ void RetainedFeed::feed() {
       });
     }
     const RetainedPage page = std::exchange(lookup.page, std::nullopt).value_or(RetainedPage{});
+    const FilterSet::Subscription* subscription = session_.filters().find(lookup.filter);
     lookup.from = page.next.value_or("");
     if (!queue || !page.next) {
       state_->lookup_bytes -= bytes_of_name(lookup.filter);
       lookups.pop_front();
     }
     if (queue && !page.messages.empty())
-      return enqueue(queue->id, !is_mqtt_qos0_queue(*queue->record), page);
+      return enqueue(queue->id, !is_mqtt_qos0_queue(*queue->record), subscription->options, page);
   }
   state_->is_feeding = false;
   state_->held_bytes = 0;
@@ -121,11 +122,16 @@ void RetainedFeed::feed() {
 }
 
 // A queue that refuses the copies is full, and its subscriber misses other messages too.
-void RetainedFeed::enqueue(QueueId queue, bool keeps_backlog, const RetainedPage& page) {
+void RetainedFeed::enqueue(QueueId queue, bool keeps_backlog,
+                           const mqtt::SubscriptionOptions& options, const RetainedPage& page) {
   std::vector<MessageRef> copies;
+  std::string subscription(1, '\0');
+  amqp::Encoder(subscription).u32(options.id);
   for (const RetainedMessage& each : page.messages) {
     MqttTrailer trailer = MqttTrailer::of(*each.message);
     trailer.is_retained_copy = true;
+    trailer.publisher = subscription;
+    trailer.qos = std::min(trailer.qos, options.qos);
     trailer.is_last_copy = &each == &page.messages.back();
     if (trailer.token != 0) trailer.token = random_number();
     copies.push_back(with_trailer(*each.message, trailer));
@@ -163,6 +169,11 @@ void RetainedFeed::note_live(std::string_view topic, std::size_t hash) {
     state_->topic_bytes += bytes_of_name(topic);
     state_->newest.emplace(topic, hash);
   }
+}
+
+std::optional<std::uint32_t> RetainedFeed::subscription_of(const MqttTrailer& trailer) {
+  if (!trailer.is_retained_copy || !trailer.publisher.starts_with('\0')) return std::nullopt;
+  return amqp::Decoder(trailer.publisher.substr(1)).u32();
 }
 
 bool RetainedFeed::admits(const MqttView& view) {

@@ -37,6 +37,9 @@ class RetainedFeed {
   // Is called for each delivery with the retain flag. Returns false for a copy that has expired, or
   // that a newer message for its topic has overtaken.
   bool admits(const MqttView& view);
+  // The identifier of the subscription that a copy answers, which may be 0. A copy has it in place
+  // of its publisher, behind a NUL. Returns nullopt for other messages, and for copies of 0.4.0.
+  static std::optional<std::uint32_t> subscription_of(const MqttTrailer& trailer);
 
  private:
   struct Lookup {
@@ -63,7 +66,8 @@ class RetainedFeed {
   // `then` runs on this shard. With `waits`, no packet is handled until then.
   void ask(const Lookup& lookup, bool waits, std::function<void(std::optional<RetainedPage>)> then);
   void feed();
-  void enqueue(QueueId queue, bool keeps_backlog, const RetainedPage& page);
+  void enqueue(QueueId queue, bool keeps_backlog, const mqtt::SubscriptionOptions& options,
+               const RetainedPage& page);
   void await_empty(QueueId queue);
   void pause(std::uint64_t milliseconds, std::function<void()> then);
   void forget_if_done();

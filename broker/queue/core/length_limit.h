@@ -35,9 +35,11 @@ class LengthLimit {
   const Amount& under_way() const { return under_way_; }
 
   bool is_exceeded_by(std::uint64_t count, std::uint64_t bytes) const {
+    constexpr std::uint64_t kBytesBesideBody = 256;
     const auto& length = settings_->max_length;
     const auto& most_bytes = settings_->max_length_bytes;
-    return (length && count > static_cast<std::uint64_t>(*length)) ||
+    return (length && count > static_cast<std::uint64_t>(*length) &&
+            bytes + kBytesBesideBody * count > settings_->burst_bytes) ||
            (most_bytes && bytes > static_cast<std::uint64_t>(*most_bytes));
   }
   // Whether a queue that has these messages must refuse a body of this size.

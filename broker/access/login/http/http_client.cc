@@ -81,7 +81,8 @@ class RoundTrip {
       if (auto error = receive()) return *error;
     }
     return HttpReply{parser_.get().result_int(), std::move(parser_.get().body()),
-                     std::string(parser_.get()[beast_http::field::location])};
+                     std::string(parser_.get()[beast_http::field::location]),
+                     std::string(parser_.get()[beast_http::field::retry_after])};
   }
 
   bool has_heard() const { return has_heard_; }

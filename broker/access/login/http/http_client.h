@@ -46,7 +46,7 @@ struct HttpUrl {
 struct HttpReply {
   unsigned status = 0;
   std::string body;
-  std::string location{};
+  std::string location{}, retry_after{};
 };
 
 class HttpClient {

@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "broker/protocols/mqtt/state/mqtt_listings.h"
+#include "broker/protocols/mqtt/state/mqtt_traffic.h"
 
 namespace coney {
 
@@ -48,6 +49,8 @@ class MqttService {
   // Counts the times that this node of a cluster has stood still, including one that the service
   // has not noticed yet. It answers at once.
   std::uint32_t stalls(std::chrono::steady_clock::time_point now) const;
+  // The sums of MqttTraffic::counts on this node.
+  auto& traffic() { return traffic_; }
   // Runs `task` on the first shard. Tasks of one thread run in order.
   void with_sessions(std::string vhost, std::function<void(SessionStore&)> task);
 
@@ -68,6 +71,7 @@ class MqttService {
   std::uint64_t catalog_version_ = 0;
   unsigned ticks_ = 0;
   bool is_ticking_ = false;
+  std::array<std::atomic<std::uint64_t>, MqttTraffic::kTopics.size()> traffic_{};
   std::atomic<std::uint32_t> stalls_{0};
   std::atomic<std::chrono::steady_clock::time_point> last_tick_{};
 };

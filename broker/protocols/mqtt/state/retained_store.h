@@ -53,6 +53,7 @@ class RetainedStore : public std::enable_shared_from_this<RetainedStore> {
   void list(std::string parent,
             std::function<void(std::optional<std::vector<RetainedBranch>>)> then);
   void tick();
+  std::uint64_t count() const { return log_->index().count(); }
 
  private:
   struct Search;

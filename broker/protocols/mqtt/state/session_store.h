@@ -70,6 +70,9 @@ class SessionStore {
   void list(std::function<void(std::optional<std::vector<SessionSummary>>)> then);
   // Is called every QueueHost::kTickInterval.
   void tick();
+  // Of the records, as far as this node has read them.
+  std::uint64_t count() const { return table_.log->index().count(); }
+  const RetainedStore& retained() const { return *retained_; }
   bool has_lost_vhost() const { return table_.log->has_lost_vhost(); }
 
  private:
