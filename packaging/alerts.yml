@@ -44,6 +44,11 @@ groups:
         for: 0s
         labels: {severity: critical}
         annotations: {summary: "The node {{ $labels.name }} has found damage in its data directory."}
+      - alert: ConeyRabbitmqData
+        expr: max without (instance, pod, severity) (coney_finding{kind="rabbitmq_data"})
+        for: 0s
+        labels: {severity: warning}
+        annotations: {summary: "The node {{ $labels.name }} does not serve the data that RabbitMQ has left."}
       - alert: ConeyDescriptorsLow
         expr: max without (instance, pod, severity) (coney_finding{kind="descriptors_low"})
         for: 5m

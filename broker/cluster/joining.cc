@@ -204,13 +204,18 @@ SetupResult<LinkSettings> place_of(const Config& config) {
   return place;
 }
 
+bool has_node_data(const DataDirectoryPaths& data) {
+  std::error_code error;
+  return std::filesystem::exists(data.cluster_path(), error) ||
+         std::filesystem::exists(data.definitions_path(), error);
+}
+
 std::optional<std::string> check_discovery(const Config& config, const DataDirectoryPaths& data) {
   std::error_code error;
   const bool is_member = std::filesystem::exists(data.cluster_path(), error);
   if (is_member && config.cluster.secret.empty())
     return "the node belongs to a cluster, but cluster.secret is not set";
-  const bool has_data = is_member || std::filesystem::exists(data.definitions_path(), error);
-  if (config.cluster.discovery_fault.empty() || has_data) return std::nullopt;
+  if (config.cluster.discovery_fault.empty() || has_node_data(data)) return std::nullopt;
   return "the node is configured for a cluster, but would serve alone: " +
          config.cluster.discovery_fault;
 }

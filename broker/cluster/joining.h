@@ -21,6 +21,8 @@ SetupResult<LinkSettings> place_of(const Config& config);
 // broker of its own. A node with data may start, as it could with earlier releases. Also refuses a
 // member of a cluster that has no secret.
 std::optional<std::string> check_discovery(const Config& config, const DataDirectoryPaths& data);
+// Whether a node has ever stored definitions or its membership there.
+bool has_node_data(const DataDirectoryPaths& data);
 
 // Refuses a name other than MemberStore::fixed_name().
 std::optional<std::string> check_node_name(const Config& config, const std::string& fixed_name);

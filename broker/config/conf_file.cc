@@ -28,6 +28,19 @@ bool is_key_character(char c) {
          std::string_view("._-\\@/:%+").find(c) != std::string_view::npos;
 }
 
+// Also removes the no-break and zero-width spaces that come with text copied from a web page.
+std::string_view without_invisible_edges(std::string_view text) {
+  for (std::size_t size = 0; size != text.size();) {
+    size = text.size();
+    for (const std::string_view space : {"\u00a0", "\u2007", "\u200b", "\u202f", "\ufeff"}) {
+      if (text.starts_with(space)) text.remove_prefix(space.size());
+      if (text.ends_with(space)) text.remove_suffix(space.size());
+    }
+    text = trimmed(text);
+  }
+  return text;
+}
+
 class ConfParser {
  public:
   ConfParser(std::string_view text, std::string_view name)
@@ -55,13 +68,24 @@ class ConfParser {
     if (line.front() == '[' || line.front() == '%') return refuse_terms();
     if (is_include(line)) return add_include(line.substr(kInclude.size()));
     const size_t equals = line.find('=');
-    const std::string_view key = trimmed(line.substr(0, equals));
+    const std::string_view key = without_invisible_edges(line.substr(0, equals));
     if (equals == line.npos || key.empty()) return error("expected: key = value");
     if (key.size() > kLongestConfigKey) return error("the key is too long");
     if (!std::all_of(key.begin(), key.end(), is_key_character)) {
       return error(fmt::format("'{}' is not a valid key", key));
     }
     parse_setting(key, trimmed(line.substr(equals + 1)));
+  }
+
+  // The cluster's secret stays as it is, because nodes of earlier releases must agree with it.
+  std::string_view visible_value(std::string_view key, std::string_view value) {
+    const std::string_view visible = without_invisible_edges(value);
+    if (visible == value) return value;
+    const bool is_kept = key == "cluster.secret";
+    warning(
+        fmt::format("{}: the value begins or ends with a no-break or invisible space, which is {}",
+                    key, is_kept ? "a part of it" : "ignored; use single quotes to keep it"));
+    return is_kept ? value : visible;
   }
 
   void refuse_terms() {
@@ -80,9 +104,11 @@ class ConfParser {
   // `text` is the value and what follows it in the line.
   void parse_setting(std::string_view key, std::string_view text) {
     Setting setting{where(), std::string(key), {}, Setting::Kind::kPlain};
-    std::string_view value = trimmed(text.substr(0, text.find('#')));
-    if (text.starts_with(kQuote)) {
-      const auto quoted = take_quoted(key, text);
+    std::string_view value = text.starts_with(kQuote)
+                                 ? text
+                                 : visible_value(key, trimmed(text.substr(0, text.find('#'))));
+    if (value.starts_with(kQuote)) {
+      const auto quoted = take_quoted(key, value);
       if (!quoted) return;
       value = *quoted;
       setting.kind = Setting::Kind::kQuoted;

@@ -139,6 +139,8 @@ struct ConfigDraft {
   std::uint32_t first_ordinal = 0;
   TlsDraft cluster_tls;
   std::string asks_for_link_tls;  // See ConfFile.
+  /** RabbitMQ 3's `mqtt.subscription_ttl` as it was written. The newer key overrides it. */
+  std::optional<std::string> mqtt_subscription_ttl;
   bool imports_by_https = false;
   TlsDraft definitions_tls{.config = {.verify = TlsConfig::Verify::kPeer}};
   std::map<std::string, amqp::Table> advanced_shovels;

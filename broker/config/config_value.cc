@@ -80,7 +80,8 @@ bool parse_duration(std::string_view text, int64_t& milliseconds) {
   return !text.empty();
 }
 
-bool parse_boolean(std::string_view text, bool& value) {
+bool parse_boolean(std::string_view written, bool& value) {
+  const std::string text = lower_case(written);
   value = text == "true" || text == "on";
   return value || text == "false" || text == "off";
 }

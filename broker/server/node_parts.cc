@@ -9,6 +9,7 @@
 #include "broker/base/log/log.h"
 #include "broker/bridge/bridges.h"
 #include "broker/cluster/cluster.h"
+#include "broker/config/loader/rabbitmq_data.h"
 #include "broker/protocols/mqtt/state/mqtt_service.h"
 #include "broker/queue/storage/node_storage.h"
 #include "broker/server/initial_definitions.h"
@@ -167,6 +168,16 @@ void NodeParts::stop() {
 // ---- the steps ----
 
 NodeParts::Failure NodeParts::open_data_directory() {
+  const auto existing = DataDirectory::inspect(context_.config.data_dir);
+  if (!existing || !has_node_data(*existing)) {
+    if (Failure failure = check_first_start_beside_rabbitmq(context_.config)) return failure;
+  }
+  for (const std::string& folder : context_.config.rabbitmq_data) {
+    log::warning(log::Category::kStorage,
+                 "RabbitMQ's data is in {}, and Coney does not serve its users, queues or "
+                 "messages; docs/moving.md shows how to move them in",
+                 folder);
+  }
   auto directory = DataDirectory::open(context_.config.data_dir);
   if (!directory) return directory.error().message;
   data_directory_.emplace(std::move(*directory));

@@ -24,11 +24,14 @@ Command command_named(std::string_view name) {
   return Command::kUnknown;
 }
 
-std::optional<bool> Frame::flag(std::string_view header) const {
-  const auto value = find(header);
-  if (value == "true" || value == "True") return true;
-  if (value == "false" || value == "False") return false;
+std::optional<bool> parse_flag(std::string_view text) {
+  if (text == "true" || text == "True") return true;
+  if (text == "false" || text == "False") return false;
   return std::nullopt;
+}
+
+std::optional<bool> Frame::flag(std::string_view header) const {
+  return parse_flag(find(header).value_or(""));
 }
 
 KeptFrame::KeptFrame(const Frame& frame) : frame_(frame) {

@@ -42,6 +42,9 @@ constexpr std::size_t hash_of_name(std::string_view name) {
   return (name.size() * 1 + first * 47 + static_cast<std::uint8_t>(name.back())) % kNameHashes;
 }
 
+// Returns nullopt unless the text is `true`, `True`, `false` or `False`, as RabbitMQ does.
+std::optional<bool> parse_flag(std::string_view text);
+
 // All members are views. Headers are unescaped, and no name occurs twice.
 struct Frame {
   Command command = Command::kUnknown;
@@ -55,7 +58,6 @@ struct Frame {
     }
     return std::nullopt;
   }
-  // Returns nullopt unless the value is `true`, `True`, `false` or `False`, as RabbitMQ does.
   std::optional<bool> flag(std::string_view header) const;
 };
 
@@ -77,9 +79,11 @@ class KeptFrame {
   Frame frame_;
 };
 
-// Returns nullopt unless the whole text is a decimal number that fits.
+// Returns nullopt unless the whole text is a decimal number that fits. Spaces may surround it.
 template <typename Number>
 std::optional<Number> parse_number(std::string_view text) {
+  while (text.starts_with(' ')) text.remove_prefix(1);
+  while (text.ends_with(' ')) text.remove_suffix(1);
   Number number{};
   const char* const end = text.data() + text.size();
   const auto [stop, error] = std::from_chars(text.data(), end, number);

@@ -97,6 +97,8 @@ FrameReader::MaybeFault FrameReader::find_head(std::string_view bytes) {
 }
 
 FrameReader::MaybeFault FrameReader::take_content_length() {
+  // Some clients acknowledge with all the headers of the message, its length included.
+  if (frame_.command == Command::kAck || frame_.command == Command::kNack) return std::nullopt;
   const auto text = frame_.find("content-length");
   if (!text) return std::nullopt;
   progress_.body_size = parse_number<std::size_t>(*text);

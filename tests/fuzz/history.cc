@@ -33,7 +33,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (const auto incident = alerts::read_incident(alerts::Row(json))) {
     const boost::json::value stored = stored_incident(*incident);
     if (alerts::read_incident(alerts::Row(stored)) != incident) std::abort();
-    payload_of(target, "", {{*incident, std::max(incident->news_for("hook"), incident->severity)}});
+    payload_of(target, "", {{*incident, std::max(incident->news_for("hook"), incident->severity)}},
+               0);
   }
   cli::parse_time(std::string(bytes), 0);
 

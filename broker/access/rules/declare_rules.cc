@@ -33,6 +33,22 @@ MaybeError check_forwarding(Requester& requester, const Question& reads_source,
   return check_access(requester, exchange_question(reads_source.vhost, Access::kWrite, *exchange));
 }
 
+// Takes from `existing` whatever RabbitMQ does not compare under its relaxed checks.
+void relax_redeclaration(const QueueRecord& existing, QueueRecord& record) {
+  amqp::Table arguments = existing.arguments;
+  for (const char* key :
+       {"x-dead-letter-exchange", "x-dead-letter-routing-key", "x-expires", "x-max-length",
+        "x-max-length-bytes", "x-message-ttl", "x-single-active-consumer"}) {
+    arguments.erase(key);
+    if (const amqp::Value* value = record.arguments.find(key)) arguments.set(key, *value);
+  }
+  arguments.set("x-queue-type", amqp::Value::text(existing.type));
+  record.arguments = std::move(arguments);
+  record.type = existing.type;
+  record.durable = existing.durable;
+  record.auto_delete = existing.auto_delete;
+}
+
 // The type of a declare without x-queue-type is the vhost's, else the node's.
 QueueDeclaration declaration_of(const Requester& requester, const QueueRecord& record) {
   QueueDeclaration declaration{record.vhost,     record.name,        record.durable,
@@ -58,6 +74,11 @@ void complete_redeclared_queue(const Requester& requester, QueueRecord& record) 
   const amqp::Value* type = arguments.find("x-queue-type");
   if (type && type->as_string()) record.type = *type->as_string();
   record.arguments = std::move(arguments);
+  if (!requester.config().has_relaxed_redeclaration) return;
+  const CatalogQueue* existing =
+      requester.catalog().find_vhost(record.vhost)->find_queue(record.name);
+  if (existing && existing->record->type == "quorum" && record.type == "classic")
+    relax_redeclaration(*existing->record, record);
 }
 
 MaybeError check_dead_letter_rights(Requester& requester, const QueueRecord& record) {

@@ -35,6 +35,8 @@ constexpr Renaming kRenamedTerms[] = {
     {"tcp_listeners", "listeners.tcp"},
     {"ssl_listeners", "listeners.ssl"},
     {"permit_deprecated_features", "deprecated_features.permit"},
+    {"quorum_relaxed_checks_on_redeclaration",
+     "quorum_queue.property_equivalence.relaxed_checks_on_redeclaration"},
     {"cluster_nodes", "cluster_formation.classic_config.nodes"},
     {"cluster_formation.peer_discovery_dns", "cluster_formation.dns"},
     {"cluster_formation.peer_discovery_k8s", "cluster_formation.k8s"},

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <charconv>
 #include <filesystem>
 
 #include "broker/base/transport/certificate_purpose.h"
@@ -73,6 +74,7 @@ class Finish {
     finish_management();
     finish_metrics();
     finish_client_tls();
+    finish_session_expiry();
     finish_shovels();
     loaded_.config = std::move(config_);
   }
@@ -255,6 +257,21 @@ class Finish {
       fail(has(kNodes) ? kNodes : kFormation,
            "'" + node + "' is not a valid node name; expected the form rabbit@host");
     }
+  }
+
+  void finish_session_expiry() {
+    if (!draft_.mqtt_subscription_ttl || has("mqtt.max_session_expiry_interval_seconds")) return;
+    const std::string& text = *draft_.mqtt_subscription_ttl;
+    if (text == "undefined") return config_.mqtt.max_session_expiry.reset();
+    std::uint64_t milliseconds = 0;
+    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), milliseconds);
+    if (error != std::errc() || end != text.data() + text.size()) {
+      return warn("mqtt.subscription_ttl",
+                  "mqtt.subscription_ttl is ignored; expected milliseconds or 'undefined'");
+    }
+    const std::uint64_t seconds = milliseconds / 1000 + (milliseconds % 1000 == 0 ? 0 : 1);
+    config_.mqtt.max_session_expiry =
+        static_cast<std::uint32_t>(std::min<std::uint64_t>(seconds, UINT32_MAX));
   }
 
   // The keys take precedence, because they were the only way to define a shovel in 0.2.0.

@@ -15,6 +15,7 @@
 #include "broker/config/loader/config_finish.h"
 #include "broker/config/loader/enabled_plugins.h"
 #include "broker/config/loader/protocol_finish.h"
+#include "broker/config/loader/rabbitmq_data.h"
 #include "broker/config/loader/rabbitmq_environment.h"
 #include "broker/config/loader/rabbitmq_variables.h"
 #include "broker/config/login_settings.h"
@@ -255,7 +256,9 @@ LoadedConfig load_config(const ConfigSources& sources) {
   ConfigLoader loader(environment);
   loader.add_files(reader.take());
   loader.add_report(env_file);
-  return finish_loading(loader, sources);
+  LoadedConfig loaded = finish_loading(loader, sources);
+  loaded.config.rabbitmq_data = find_rabbitmq_data(loaded.config, environment);
+  return loaded;
 }
 
 LoadedConfig load_config_text(std::string_view text, const ConfigSources& sources) {

@@ -68,7 +68,7 @@ void StompAnswers::send(const Answer& answer) {
 }
 
 void StompAnswers::write(std::string_view frame) {
-  connection_.output().append(frame);
+  connection_.output().append(as_configured(frame, config_));
   connection_.output_changed();
 }
 

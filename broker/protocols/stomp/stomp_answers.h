@@ -10,13 +10,21 @@
 #include <string_view>
 
 #include "broker/client/client_connection.h"
+#include "broker/config/protocol_config.h"
 #include "protocols/stomp/frame_writer.h"
 
 namespace coney {
 
+// Returns a frame, or its end, without the line feed after the NUL if that is switched off.
+inline std::string_view as_configured(std::string_view frame, const StompConfig& config) {
+  if (!config.has_trailing_line_feed && frame.ends_with(stomp::kFrameEnd)) frame.remove_suffix(1);
+  return frame;
+}
+
 class StompAnswers {
  public:
-  explicit StompAnswers(ClientConnection& connection) : connection_(connection) {}
+  StompAnswers(ClientConnection& connection, const StompConfig& config)
+      : connection_(connection), config_(config) {}
 
   // ---- the frame that is being handled; it gets one answer at most ----
   void begin(const stomp::Frame& frame);
@@ -56,6 +64,7 @@ class StompAnswers {
   void write(std::string_view frame);
 
   ClientConnection& connection_;
+  const StompConfig& config_;
   std::optional<std::string> receipt_;
   std::deque<Answer> waiting_;
   std::size_t waiting_bytes_ = 0;

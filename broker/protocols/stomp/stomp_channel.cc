@@ -109,11 +109,12 @@ void StompChannel::write_message(const Consumer& consumer, DeliveryTag tag, bool
   const std::string_view body = message->body();
   body.size() < OutputBuffer::kReferenceFrom ? output.append(body)
                                              : output.append_reference(message, body);
-  output.append(stomp::kFrameEnd);
+  output.append(as_configured(stomp::kFrameEnd, scope().config().stomp));
 }
 
 void StompChannel::send_cancel(const Consumer& consumer) {
-  connection_.output().append(subscriber_.cancelled(consumer));
+  connection_.output().append(
+      as_configured(subscriber_.cancelled(consumer), scope().config().stomp));
   connection_.output_changed();
 }
 

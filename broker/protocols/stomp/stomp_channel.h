@@ -58,7 +58,7 @@ class StompChannel final : public ClientChannel {
                      const MessageRef& message, std::string_view content_header);
 
   ClientConnection& connection_ = scope().connection();
-  StompAnswers answers_{connection_};
+  StompAnswers answers_{connection_, scope().config().stomp};
   StompQueues queues_{scope(), subscriptions().consumers(), answers_};
   StompTransactions transactions_{scope(), answers_};
   StompSender sender_{*this, answers_, queues_, transactions_};

@@ -172,7 +172,7 @@ void StompConnection::refuse_before_login(const stomp::Error& error) {
 // ---- writing ----
 
 void StompConnection::write(std::string_view bytes) {
-  output().append(bytes);
+  output().append(as_configured(bytes, shard().config().stomp));
   output_changed();
 }
 

@@ -26,8 +26,8 @@ ArgumentValue number_argument(std::string_view text) {
 }
 
 ArgumentValue flag_argument(std::string_view text) {
-  if (text != "true" && text != "false") return std::nullopt;
-  return amqp::Value::boolean(text == "true");
+  const auto flag = stomp::parse_flag(text);
+  return flag ? ArgumentValue(amqp::Value::boolean(*flag)) : std::nullopt;
 }
 
 ArgumentValue list_argument(std::string_view text) {

@@ -84,8 +84,8 @@ std::optional<QueueAnswer> StreamQueue::answer(const ActivateGroup& call,
 
 std::optional<QueueAnswer> StreamQueue::answer(const PauseGroups& /*call*/,
                                                QueueCaller&& /*caller*/) {
-  constexpr std::uint64_t kPause = 1000;
-  groups_paused_until_ = host_.uptime() + kPause;
+  constexpr std::uint64_t kGroupPause = 1000;
+  groups_paused_until_ = host_.uptime() + kGroupPause;
   host_.wake_queue_at_uptime(id_, groups_paused_until_);
   return answer_with({});
 }

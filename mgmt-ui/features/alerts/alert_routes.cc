@@ -89,12 +89,12 @@ Reply test_alert_target(Call& call) {
   auto* reporter = call.services.component<alerts::Reporter>();
   if (!target || !reporter) return no_such_alert_target();
   return Later([&call, reporter, target](const Respond& respond) {
-    reporter->test(*target, call.caller.name, [&call, respond](const std::string& error) {
-      if (error.empty()) return respond(no_content());
+    reporter->test(*target, call.caller.name, [&call, respond](const alerts::Posted& posted) {
+      if (posted.error.empty()) return respond(no_content());
       // A proxy might repeat the request after a 502, or replace the answer.
       respond(error_answer(
           409, "target_failed",
-          json::string(call.config().node_name + " could not send the alert: " + error)));
+          json::string(call.config().node_name + " could not send the alert: " + posted.error)));
     });
   });
 }

@@ -15,7 +15,8 @@ std::string link_to(const Incident& incident, const Target& target) {
   return base.empty() ? "" : base + (base.ends_with('/') ? "" : "/") + incident.link;
 }
 
-json::value plain_payload(const Target& target, const std::string& cluster, const Alerts& alerts) {
+json::value plain_payload(const Target& target, const std::string& cluster, const Alerts& alerts,
+                          std::int64_t /*now*/) {
   json::array rows;
   for (const auto& [incident, stage] : alerts) {
     json::object row = incident_row(incident);
@@ -55,7 +56,8 @@ std::string slack_paragraph(const Target& target, const std::string& cluster, co
   return findings::joined(std::move(lines), "\n");
 }
 
-json::value slack_payload(const Target& target, const std::string& cluster, const Alerts& alerts) {
+json::value slack_payload(const Target& target, const std::string& cluster, const Alerts& alerts,
+                          std::int64_t /*now*/) {
   std::vector<std::string> paragraphs;
   for (const Alert& alert : alerts) paragraphs.push_back(slack_paragraph(target, cluster, alert));
   return json::object{{"text", findings::joined(std::move(paragraphs), "\n\n")},
@@ -96,21 +98,24 @@ json::object alertmanager_alert(const Target& target, const std::string& cluster
 // The severity is a label, and so a part of the alert's identity. An end therefore has the severity
 // that was sent last. A warning that has become critical is no longer repeated, and times out.
 json::value alertmanager_payload(const Target& target, const std::string& cluster,
-                                 const Alerts& alerts) {
+                                 const Alerts& alerts, std::int64_t now) {
   json::array rows;
   for (const auto& [incident, stage] : alerts) {
     const bool is_end = stage == Stage::kEnded;
     const Stage severity = is_end ? incident.notices.at(target.name).due : stage;
     json::object row =
         alertmanager_alert(target, cluster, incident, std::max(severity, Stage::kWarning));
-    if (is_end) row["endsAt"] = rfc3339(incident.ended_at.value_or(incident.began_at));
+    // Without an end, Alertmanager applies its resolve_timeout, which may pass before a repeat.
+    constexpr std::int64_t kValidTime = 300'000;
+    row["endsAt"] =
+        rfc3339(is_end ? incident.ended_at.value_or(incident.began_at) : now + kValidTime);
     rows.push_back(std::move(row));
   }
   return rows;
 }
 
 struct Encoding {
-  json::value (*payload)(const Target&, const std::string&, const Alerts&);
+  json::value (*payload)(const Target&, const std::string&, const Alerts&, std::int64_t);
   std::size_t batch_size;
 };
 // In the order of Format. Slack cuts a message off after 40,000 characters.
@@ -119,9 +124,10 @@ constexpr std::array<Encoding, 3> kEncodings{
 
 }  // namespace
 
-std::string payload_of(const Target& target, const std::string& cluster, const Alerts& alerts) {
+std::string payload_of(const Target& target, const std::string& cluster, const Alerts& alerts,
+                       std::int64_t now) {
   const Encoding& encoding = kEncodings.at(static_cast<std::size_t>(target.format));
-  return json::serialize(encoding.payload(target, cluster, alerts));
+  return json::serialize(encoding.payload(target, cluster, alerts, now));
 }
 
 std::size_t batch_size(Format format) {

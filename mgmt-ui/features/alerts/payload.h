@@ -5,7 +5,8 @@
 
 namespace coney::management::alerts {
 
-std::string payload_of(const Target& target, const std::string& cluster, const Alerts& alerts);
+std::string payload_of(const Target& target, const std::string& cluster, const Alerts& alerts,
+                       std::int64_t now);
 // So many alerts fit into one request.
 std::size_t batch_size(Format format);
 

@@ -60,7 +60,9 @@ void Reporter::test(const Target& target, const std::string& user, ThenPosted th
                           .fix = "Nothing needs to be done.",
                           .link = "#/alerts"};
   const Alerts alerts{{incident, incident.severity}};
-  webhooks_.post(target, payload_of(target, cluster_name(parts_.catalog, config), alerts),
+  webhooks_.post(target,
+                 payload_of(target, cluster_name(parts_.catalog, config), alerts,
+                            parts_.services.wall_milliseconds()),
                  std::move(then));
 }
 

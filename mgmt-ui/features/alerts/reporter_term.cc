@@ -122,13 +122,14 @@ void ReporterTerm::send_due_alerts() {
 // The answer is stored even if the term has ended meanwhile, so that the next does not repeat it.
 void ReporterTerm::send(const Target& target, const std::shared_ptr<Delivery>& delivery,
                         Alerts alerts) {
-  std::string body =
-      payload_of(target, cluster_name(parts_.catalog, parts_.services.config()), alerts);
+  std::string body = payload_of(target, cluster_name(parts_.catalog, parts_.services.config()),
+                                alerts, parts_.services.wall_milliseconds());
   auto take = [self = shared_from_this(), name = target.name, delivery,
-               alerts = std::move(alerts)](const std::string& error) {
-    log_change(name, delivery->outbox.error(), error);
-    delivery->outbox.finish(error, steady_time());
-    if (!error.empty()) return;
+               alerts = std::move(alerts)](const Posted& posted) {
+    const std::string before = delivery->outbox.error();
+    delivery->outbox.finish(posted, steady_time());
+    log_change(name, before, delivery->outbox.error());
+    if (!posted.error.empty()) return;
     delivery->succeeded_at = self->parts_.services.wall_milliseconds();
     self->incidents_.mark_sent(name, alerts);
     self->store_changes();

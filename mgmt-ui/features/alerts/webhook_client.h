@@ -4,13 +4,12 @@
 
 #include "broker/access/login/workers.h"
 #include "mgmt-ui/base/work/mailbox.h"
+#include "mgmt-ui/features/alerts/posted.h"
 #include "mgmt-ui/features/alerts/target.h"
 
 namespace coney::management::alerts {
 
-// The error is empty if the target has answered with 2xx. It has no secret, and nothing of the
-// answer's body.
-using ThenPosted = std::function<void(std::string error)>;
+using ThenPosted = std::function<void(Posted)>;
 
 class WebhookClient {
  public:

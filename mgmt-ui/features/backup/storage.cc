@@ -64,7 +64,8 @@ Reply show_storage(Call& call) {
 Reply list_health(Call& call) {
   const StorageSpace space = call.services.storage_space();
   std::vector<json::object> rows = rows_in(call.others);
-  rows.push_back(view_row(StorageHealthView{call.config().node_name, {space.log}, {space.damage}}));
+  rows.push_back(view_row(StorageHealthView{
+      call.config().node_name, {space.log}, {space.damage}, call.config().rabbitmq_data}));
   if (call.request.parameter("replicas") == "true") {
     const json::object report = ClusterCopies(call.services, call.catalog()).own_report();
     rows.back().insert(report.begin(), report.end());

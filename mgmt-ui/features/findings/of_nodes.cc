@@ -167,6 +167,14 @@ void check_storage(const StorageHealthView& health, Findings& found) {
                     health.log.error,
                 "Free up disk space or repair the disk. The node tries again every second."));
   }
+  if (!health.rabbitmq_data.empty()) {
+    found.push_back(of_node(
+        "rabbitmq_data", name, 400, name + " does not serve the data that RabbitMQ has left",
+        "RabbitMQ's users, queues and messages are in " + joined(health.rabbitmq_data, " and ") +
+            ". Coney does not read these files.",
+        "Start RabbitMQ on that folder and use the page Move in. Then remove the folder, or set "
+        "ignore_rabbitmq_data, and restart the node."));
+  }
   std::vector<std::string> parts;
   for (const auto& [amount, noun] :
        {std::pair{health.damage.incomplete_files, "missing or truncated file"},

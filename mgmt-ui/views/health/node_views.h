@@ -115,11 +115,13 @@ struct StorageHealthView {
   std::string node{};
   LogStatusView log{};
   DamageView damage{};
+  std::vector<std::string> rabbitmq_data{};
 
   static void fields(auto& self, const auto& field) {
     field("node", self.node);
     field("log", self.log);
     field("damage", self.damage);
+    field("rabbitmq_data", self.rabbitmq_data);
   }
 };
 

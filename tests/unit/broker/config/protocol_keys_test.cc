@@ -90,7 +90,7 @@ TEST_F(ProtocolKeysTest, EnabledTakesPrecedenceOverThePlugins) {
 
 TEST_F(ProtocolKeysTest, AFaultyValueClosesItsProtocolAndNoOther) {
   const std::string both = "rabbitmq_web_mqtt,rabbitmq_stomp";
-  for (const char* line : {"mqtt.allow_anonymous = never", "mqtt.default_user = device"}) {
+  for (const char* line : {"mqtt.allow_anonymous = never", "mqtt.ssl_cert_login = maybe"}) {
     EXPECT_THAT(opened(line, both), ElementsAre("stomp :61613"));
     EXPECT_THAT(warnings(), HasSubstr("the listeners of web_mqtt stay closed"));
     EXPECT_FALSE(loaded_.config.mqtt.is_on);

@@ -49,7 +49,7 @@ class Alerting : public testing::Test {
   }
   json::value payload(Format format) {
     const Target target{.name = "hook", .format = format, .dashboard_url = "https://mq.example"};
-    return json::parse(payload_of(target, "shop", core_->due_for("hook", 10)));
+    return json::parse(payload_of(target, "shop", core_->due_for("hook", 10), seen_.wall_time));
   }
 
   std::optional<IncidentsCore> core_{"first-"};
@@ -150,6 +150,38 @@ TEST_F(Alerting, AFloodAboutQueuesLeavesRoomForNodes) {
   EXPECT_EQ(core_->left_out(), 5U);
 }
 
+TEST_F(Alerting, ATargetIsLeftAloneForAsLongAsItAsks) {
+  observe({finding("a")});
+  for (const char* header : {"30", "Thu, 01 Jan 1970 00:00:30 GMT"}) {
+    OutboxCore outbox;
+    ASSERT_EQ(outbox.take_request(targets_[0], *core_, 0).size(), 1U);
+    outbox.finish(posted_with(429, header, 0), 0);
+    EXPECT_EQ(outbox.take_request(targets_[0], *core_, 29'999).size(), 0U);
+    EXPECT_EQ(outbox.take_request(targets_[0], *core_, 30'000).size(), 1U);
+  }
+  EXPECT_EQ(posted_with(429, "-1", 0).retry_after, 0U);
+  EXPECT_EQ(posted_with(503, "999999999", 0).retry_after, 3'600'000U);
+}
+
+TEST_F(Alerting, ARefusedAlertHoldsUpNeitherItsBatchNorLaterAlerts) {
+  observe({finding("bad"), finding("beside")});
+  OutboxCore outbox;
+  std::vector<std::string> told;
+  for (std::uint64_t second = 0; second != 201; ++second) {
+    if (second == 200) observe({finding("bad"), finding("beside"), finding("later")});
+    const Alerts alerts = outbox.take_request(targets_[0], *core_, 1000 * second);
+    if (alerts.empty()) continue;
+    const bool is_bad =
+        std::ranges::any_of(alerts, [](const Alert& one) { return one.incident.name == "bad"; });
+    outbox.finish(posted_with(is_bad ? 400 : 200, "", 0), 1000 * second);
+    if (is_bad) continue;
+    core_->mark_sent("hook", alerts);
+    for (const Alert& one : alerts) told.push_back(one.incident.name);
+  }
+  EXPECT_THAT(told, testing::ElementsAre("beside", "later"));
+  EXPECT_THAT(outbox.error(), testing::HasSubstr("400"));
+}
+
 TEST_F(Alerting, RetriesSlowDownUntilTheTargetIsChanged) {
   observe({finding("a")});
   OutboxCore outbox;
@@ -158,7 +190,7 @@ TEST_F(Alerting, RetriesSlowDownUntilTheTargetIsChanged) {
     if (second == 190) targets_[0].url = "corrected";
     if (outbox.take_request(targets_[0], *core_, 1000 * second).empty()) continue;
     attempts.push_back(second);
-    outbox.finish("refused", 1000 * second);
+    outbox.finish({"refused"}, 1000 * second);
   }
   EXPECT_THAT(attempts, testing::ElementsAre(0, 1, 3, 7, 15, 31, 63, 123, 183, 190));
 }
@@ -170,7 +202,7 @@ TEST_F(Alerting, OnlyAlertmanagerIsRemindedOfOpenAlerts) {
   EXPECT_EQ(outbox.take_request(targets_[0], *core_, 0).size(), 0U);
   targets_[0].format = Format::kAlertmanager;
   ASSERT_EQ(outbox.take_request(targets_[0], *core_, 0).size(), 1U);
-  outbox.finish("", 0);
+  outbox.finish({}, 0);
   EXPECT_EQ(outbox.take_request(targets_[0], *core_, 59'000).size(), 0U);
   EXPECT_EQ(outbox.take_request(targets_[0], *core_, 60'000).size(), 1U);
 }
