@@ -12,6 +12,7 @@ import amqp10_connection_seeds
 import amqp10_request_seeds
 import amqp10_seeds
 import bridge_client_seeds
+import moving_seeds
 import mqtt_connection_seeds
 import stomp_connection_seeds
 import stream_connection_seeds
@@ -619,7 +620,7 @@ def main():
                           ("chunk", chunks()), ("segment", segments()),
                           ("log", logs()), ("changes", changes()), ("management", requests()),
                           ("mqtt", mqtt_packets()), ("mqtt_state", mqtt_states()),
-                          ("bridge_client", bridge_client_seeds.conversations()),
+                          ("bridge_client", bridge_client_seeds.conversations()), ("moving", moving_seeds.inputs()),
                           ("http", http()), ("link", links()), ("websocket", websockets())):
         folder = SEEDS / target
         folder.mkdir(parents=True, exist_ok=True)

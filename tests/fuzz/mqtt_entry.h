@@ -4,6 +4,7 @@
 
 #include "protocols/mqtt/broker_packets.h"
 #include "protocols/mqtt/client_packets.h"
+#include "protocols/mqtt/mending.h"
 #include "protocols/mqtt/topic.h"
 #include "tests/fuzz/check.h"
 
@@ -100,8 +101,10 @@ inline void packets(std::string_view input) {
     check(read.size <= input.size() && read.size <= kLargestPacket, "a packet is within bounds");
     check(read_packet(input.substr(0, read.size - 1), kLargestPacket).status == kNeedMore,
           "a packet is not complete before its last byte");
-    for (const Version version : {Version::k31, Version::k311, Version::k5})
+    for (const Version version : {Version::k31, Version::k311, Version::k5}) {
       check_packet(read.packet, version);
+      check_packet(mend(read.packet, version, {.dots = true, .slips = true}).packet(), version);
+    }
   }
 }
 

@@ -214,6 +214,8 @@ Plan::Plan(std::uint64_t seed, std::string_view shortages, bool with_streams) {
   }
   if (Dice own(~setup_seed); own.one_in(is_calm ? 2 : 6))
     add_steps(*this, own, watch_activities(), 2, excluded);
+  if (Dice own(~setup_seed + 17); own.one_in(4))
+    add_steps(*this, own, transfer_activities(), pick(own, {1U, 3U}), excluded);
   std::ranges::stable_sort(steps, {}, &Step::start);
   for (std::size_t n = 0; n != steps.size(); ++n) steps[n].number = n + 1;
 }

@@ -45,6 +45,7 @@ std::span<const Activity> fault_activities();
 std::span<const Activity> scarcity_activities();
 std::span<const Activity> backup_activities();
 std::span<const Activity> incident_activities();
+std::span<const Activity> transfer_activities();
 std::span<const Activity> watch_activities();
 std::span<const Activity> login_activities();
 std::string login_configuration(Dice& dice);  // The lines of rabbitmq.conf that those need.

@@ -64,6 +64,7 @@ struct World {
   const Plan& plan;
   std::deque<Node> nodes;
   std::optional<Node> single_node;  // to compare with; not part of the cluster
+  std::optional<Node> old_broker;   // The cluster moves in from it.
   std::deque<Queue> queues;
   std::vector<Route> routes;
   Ledger ledger;

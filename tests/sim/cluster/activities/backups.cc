@@ -146,13 +146,15 @@ void check_spares(World& world, const Spares& spares, const std::vector<Queue*>&
 void back_up_and_restore(World& world, Dice& dice) {
   Node& node = world.any_node(dice);
   // The shovels of a restored node would take messages from the cluster.
-  if (!node.is_up() || std::ranges::any_of(world.queues, &Queue::shovelled_to)) return;
+  if (!node.is_up() || world.old_broker || std::ranges::any_of(world.queues, &Queue::shovelled_to))
+    return;
   const bool is_calm = world.is_calm_since(now()), is_of_cluster = !dice.one_in(3);
   // The list is empty if a fault meets the request.
   Listing listing = is_calm ? list_queues(node).value_or(Listing()) : Listing();
   const std::string backup = "/" + fresh_name(dice, "backup");
   const Time began = now();
-  if (!back_up(world, node, backup, is_of_cluster) || node.has_lost_data) return;
+  if (!back_up(world, node, backup, is_of_cluster) || node.has_lost_data || world.old_broker)
+    return;
   const Spares spares = start_spares(world, dice, node, backup);
   check_spares(world, spares,
                queues_in_backup(world, is_of_cluster ? nullptr : &node, listing, began), began);

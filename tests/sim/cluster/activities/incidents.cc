@@ -1,4 +1,5 @@
-// An operator who reads what has happened, and sends dead letters back.
+// An operator who reads what has happened, and sends back dead letters that a client has published
+// with an x-death header. In transfers.cc the messages really fail.
 
 #include <boost/json/parse.hpp>
 

@@ -88,6 +88,21 @@ TEST_F(ProtocolKeysTest, EnabledTakesPrecedenceOverThePlugins) {
               ElementsAre("http/web-mqtt :15675"));
 }
 
+TEST_F(ProtocolKeysTest, TheSessionExpiryOfRabbitMq3YieldsToItsSuccessor) {
+  EXPECT_EQ(read("mqtt.subscription_ttl = 1500").mqtt.max_session_expiry, 2U);
+  EXPECT_EQ(read("mqtt.subscription_ttl = undefined").mqtt.max_session_expiry, std::nullopt);
+  EXPECT_EQ(read("mqtt.max_session_expiry_interval_seconds = 7\nmqtt.subscription_ttl = 1")
+                .mqtt.max_session_expiry,
+            7U);
+}
+
+TEST_F(ProtocolKeysTest, CapitalsAndNoBreakSpacesAreReadAsTheyWereMeant) {
+  EXPECT_THAT(opened("mqtt.allow_anonymous = FALSE", "rabbitmq_mqtt"), ElementsAre("mqtt :1883"));
+  EXPECT_EQ(read("default_user =\u00a0ann\u200b # copied").defaults.user, "ann");
+  EXPECT_THAT(warnings(), HasSubstr("no-break"));
+  EXPECT_EQ(read("default_user =\u00a0'\u00a0a#n'").defaults.user, "\u00a0a#n");
+}
+
 TEST_F(ProtocolKeysTest, AFaultyValueClosesItsProtocolAndNoOther) {
   const std::string both = "rabbitmq_web_mqtt,rabbitmq_stomp";
   for (const char* line : {"mqtt.allow_anonymous = never", "mqtt.ssl_cert_login = maybe"}) {
