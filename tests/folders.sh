@@ -42,8 +42,8 @@ watched_by() { # watched_by PHASE
         conformance/{streams,stream-go,stream-java,rstream,stream-js,stream-nodes}
       ;;
     peers)
-      echo broker/{access/login,bridge,model/auth,topology/definitions} mgmt-ui/rabbitmq/prometheus \
-        conformance/{plugins,artemis,logins,rabbitmq,rabbitmqadmin,ansible,prometheus,programs}
+      echo broker/{access/login,bridge,model/auth,topology/definitions} mgmt-ui/{rabbitmq/prometheus,features/moving} \
+        conformance/{plugins,artemis,logins,rabbitmq,moving,rabbitmqadmin,ansible,prometheus,programs}
       ;;
     healthy) echo broker/model/stats mgmt-ui/{features/findings,views/stats} conformance/healthy ;;
     sameness) echo broker/queue conformance/sameness ;;

@@ -354,7 +354,7 @@ phase_mqtt-all() {
 phase_peers() {
   use release
   need procps
-  suites plugins artemis logins rabbitmq rabbitmqadmin ansible prometheus
+  suites plugins artemis logins rabbitmq moving rabbitmqadmin ansible prometheus
   suites random --seeds "$CONEY_SEED-$((CONEY_SEED + 49))"
 }
 

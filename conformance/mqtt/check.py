@@ -12,7 +12,7 @@ from conformance.mqtt.stage import Place
 # These share one broker and wait for no timer.
 QUICK = ["connecting", "routing", "delivery", "sessions", "races", "retained", "wills", "sharing", "with_amqp",
          "rights", "bad_input"]
-SLOW = ["timers", "settings", "logins", "operating", "restarts"]
+SLOW = ["timers", "settings", "habits", "logins", "operating", "restarts"]
 
 parser = parser_of_modules(__doc__)
 parser.add_argument("--cluster", action="store_true",

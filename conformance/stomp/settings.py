@@ -19,6 +19,25 @@ def defaults(place):
     expect(plant.queue_names(), ["q"])
 
 
+@with_settings("a frame can end without a line feed", "stomp.trailing_lf = false")
+def no_line_feed(place):
+    client = place.attempt()
+    client.write("DISCONNECT", receipt="r")
+    while client.take(1) != b"\0":
+        pass
+    expect(client.take(7), b"RECEIPT")
+
+
+@in_fresh_vhost("a number may have blanks, and an ACK may repeat the length of its message")
+def slips(place):
+    client = place.connect()
+    client.call("SUBSCRIBE", id="s", destination="/queue/q", ack="client", prefetch_count=" 1 ")
+    for body in "first", "second":
+        client.call("SEND", body, destination="/queue/q")
+    client.link.sendall(f"ACK\nid:{client.message().headers['ack']}\ncontent-length:5\n\n\0".encode())
+    expect(client.bodies(1), ["second"])
+
+
 @with_settings("anonymous_login_user = none demands a login", "anonymous_login_user = none")
 def no_default(place):
     expect(place.attempt(None).expect("ERROR").headers["message"], "Bad CONNECT")

@@ -11,6 +11,7 @@ from collections.abc import Callable, Iterator, Sequence
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[2]))
 
 from conformance.broker import Server, accepts, free_port, start_together
+from conformance.http_api import HttpApi
 
 # These mounts exist only for the program that is started, and end with it.
 _ENTER_ROOT = """root=$1 own=$2 && shift 2 && mount --rbind /proc "$root/proc" && mount --rbind /dev "$root/dev" &&
@@ -63,13 +64,13 @@ class _PortMapper(_InRoot):
         return accepts(self.port)
 
 
-class RabbitNode(_InRoot):
+class RabbitNode(_InRoot, HttpApi):
     """RabbitMQ with its defaults, which give it one scheduler for each core."""
 
     start_patience = 150.0
     words = ("rabbitmq-server",)
 
-    def __init__(self, mapper: _PortMapper, name: str, members: Sequence[str], cookie: str) -> None:
+    def __init__(self, mapper: _PortMapper, name: str, members: Sequence[str], cookie: str, is_managed: bool) -> None:
         super().__init__(mapper.root)
         self.ports = {"stream": free_port(), "stomp": free_port()}
         settings = [f"listeners.tcp.default = {self.host}:{self.port}", "log.console = true", "log.file = false",
@@ -77,13 +78,16 @@ class RabbitNode(_InRoot):
                     *stream_listener(self.host, self.ports["stream"]),
                     "deprecated_features.permit.transient_nonexcl_queues = true",
                     f"distribution.listener.interface = {self.host}"]
+        self.management_port = free_port()
+        settings += [f"management.tcp.port = {self.management_port}"] * is_managed
+        plugins = "rabbitmq_stream,rabbitmq_stomp" + ",rabbitmq_management" * is_managed
         if len(members) > 1:
             settings += ["cluster_formation.peer_discovery_backend = classic_config",
                          *(f"cluster_formation.classic_config.nodes.{n} = {each}" for n, each in enumerate(members, 1))]
         # Replicas connect to each other by the machine's name.
         hosts = f'{{host, {{127,0,0,1}}, ["localhost", "{socket.gethostname()}"]}}.\n{{lookup, [file]}}.'
         for file, text in {"rabbitmq.conf": "\n".join(settings), "inetrc": hosts, ".erlang.cookie": cookie,
-                           "enabled_plugins": "[rabbitmq_stream,rabbitmq_stomp]."}.items():
+                           "enabled_plugins": f"[{plugins}]."}.items():
             (self.directory / file).touch(0o600)
             (self.directory / file).write_text(text + "\n")
         self.variables |= {
@@ -103,13 +107,13 @@ class RabbitNode(_InRoot):
 
 
 @contextlib.contextmanager
-def running(root: pathlib.Path, size: int) -> Iterator[list[RabbitNode]]:
+def running(root: pathlib.Path, size: int, is_managed: bool = False) -> Iterator[list[RabbitNode]]:
     """`root` is the root directory of a system that has Debian's package of RabbitMQ 4."""
     with contextlib.ExitStack() as stack:
         mapper = _PortMapper(root).start()
         stack.callback(mapper.kill)
         names, cookie = [f"bench{n}@localhost" for n in range(1, size + 1)], secrets.token_hex(16)
-        servers = [RabbitNode(mapper, name, names, cookie) for name in names]
+        servers = [RabbitNode(mapper, name, names, cookie, is_managed) for name in names]
         for server in servers:
             stack.callback(server.kill)
         start_together(servers)
