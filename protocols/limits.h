@@ -13,9 +13,16 @@ inline constexpr std::size_t kKiB = 1024, kMiB = 1024 * kKiB;
 
 // ---- All protocols ----
 
-// Answers that a client has not read, beyond its deliveries or `max_message_size`. The connection
+// Answers that a client has not read, beyond its deliveries or one returned message. The connection
 // is not read until the client has caught up.
 inline constexpr std::size_t kUnreadAnswers = 8 * kMiB;
+// Such answers on a node without [spare memory](#spare-memory). The same happens.
+inline constexpr std::size_t kUsualUnreadAnswers = 2 * kMiB;
+// A will, or the arguments of a consumer, queue, exchange or binding. The request needs spare
+// memory.
+inline constexpr std::size_t kUsualKeptField = 4 * kKiB;
+// The open transactions of a channel. Each further message needs spare memory.
+inline constexpr std::size_t kUsualTransactions = 8 * kMiB;
 // The unfinished frame that a connection may always have. Larger frames [take
 // turns](#large-frames).
 inline constexpr std::size_t kOwnUnfinishedFrame = 256 * kKiB;
@@ -43,6 +50,10 @@ inline constexpr std::size_t kSlashes = 200;
 inline constexpr std::size_t kFiltersOfPacket = 32'768;
 // Levels of a filter, where each dot also begins a level. The filter is refused with 0x97.
 inline constexpr std::size_t kLevelsOfFilter = 512;
+// The levels of a usual filter. The filter needs spare memory, as does one above 4 KiB.
+inline constexpr std::size_t kUsualLevelsOfFilter = 32;
+// The levels of a usual session's filters together. Each further filter needs spare memory.
+inline constexpr std::size_t kUsualLevelsOfSession = 2048;
 // Filters of a session. The filter is refused with 0x97.
 inline constexpr std::size_t kFiltersOfSession = 32'768;
 // The levels of these filters together. The filter is refused with 0x97.

@@ -199,7 +199,7 @@ void ClientConnection::count_unfinished_frame() {
   // A turn does not bound a client that begins ever more messages on other channels.
   const std::size_t largest = std::max<std::size_t>(shard_->config().max_message_size,
                                                     shard_->config().amqp10.max_message_size);
-  if (part_bytes_ > largest && part_bytes_ - largest > all.budget)
+  if (part_bytes_ > std::max<std::uint64_t>(largest + limit::kOwnUnfinishedFrame, all.budget))
     force_close("the incomplete messages of this connection exceed a quarter of the memory limit");
 }
 
@@ -217,11 +217,28 @@ void ClientConnection::await_turn() {
   });
 }
 
-// A connection that the broker does not read, as in an alarm, cannot use its turn.
-void ClientConnection::watch_turn(Shard::Clock::time_point now) {
-  if (!may_parse() || flow_.waits_for_consumers()) return large_frame_->give_up_turn();
-  if (large_frame_->wastes_turn(now, socket_.last_read()) && !has_unread_bytes(transport().fd()))
+// A connection that the broker does not read cannot use its turn. If that is because of a memory
+// alarm, its incomplete messages may be what keeps the alarm on.
+void ClientConnection::watch_unfinished_input(Shard::Clock::time_point now) {
+  constexpr std::chrono::seconds kLongestSilence{10};
+  const bool has_alarm = shard_->has_memory_alarm();
+  bool hinders = false;
+  if (may_parse() && !flow_.waits_for_consumers()) {
+    const bool is_stale = has_alarm && input_.size() > limit::kUsualKeptField &&
+                          now - socket_.last_read() > kLongestSilence;
+    hinders = (is_stale || (large_frame_ && large_frame_->wastes_turn(now, has_alarm))) &&
+              !has_unread_bytes(transport().fd());
+  } else if (large_frame_) {
+    large_frame_->give_up_turn();
+    hinders = has_alarm && flow_.stops_parsing() && part_bytes_ > limit::kOwnUnfinishedFrame &&
+              large_frame_->is_beyond_budget();
+  }
+  if (hinders)
     drop("the client does not finish a large frame or message, and others need the memory");
+}
+
+bool ClientConnection::may_keep(std::size_t bytes) {
+  return shard_->server().limits->spare_memory().try_to_take(bytes);
 }
 
 void ClientConnection::read_again() {
@@ -256,17 +273,17 @@ void ClientConnection::release_input() {
 // Deliveries have their own window. They must not stop the parsing, because a client may write
 // before it reads on.
 void ClientConnection::limit_unread_answers() {
-  const std::size_t most =
-      limit::kUnreadAnswers +
-      std::max<std::size_t>(unread_deliveries_, shard_->config().max_message_size);
-  const bool are_too_many = output().size() > most;
+  const std::size_t most = shard_->server().limits->spare_memory().is_used_up()
+                               ? limit::kUsualUnreadAnswers
+                               : limit::kUnreadAnswers;
+  const bool are_too_many = output().size() > most + unread_deliveries_;
   if (!std::exchange(has_unread_answers_, are_too_many) || are_too_many) return;
   hold_input();  // Parsing goes on in the next turn.
   release_input();
 }
 
 void ClientConnection::tell_window() {
-  if (has_unread_answers_ || output().size() > limit::kUnreadAnswers) limit_unread_answers();
+  if (has_unread_answers_ || output().size() > limit::kUsualUnreadAnswers) limit_unread_answers();
   told_buffered_ = output().size();
   window_->set_buffered(static_cast<std::int64_t>(told_buffered_));
   if (untold_received_ != 0)
@@ -337,7 +354,7 @@ void ClientConnection::tick(Shard::Clock::time_point now) {
     socket_.count_as_read(shard_->now());  // The client's heartbeats are yet to be read.
     go_on();
   }
-  if (large_frame_) watch_turn(now);
+  if (large_frame_ || input_.size() != 0) watch_unfinished_input(now);
   if (state_ != State::kRunning || removed_) return;
   if (flow_.tick()) {
     changed();

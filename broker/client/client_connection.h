@@ -84,6 +84,10 @@ class ClientConnection : public ShardClient {
     if (output().size() >= told_buffered_ + kWindowStep) tell_window();
     if (!flush_scheduled_) schedule_flush();
   }
+  // The largest message that is returned or fetched does not count among the unread answers.
+  void note_message_in_answer(std::size_t size) {
+    unread_deliveries_ = std::max(unread_deliveries_, size);
+  }
   void schedule_flush();
   // Nothing stands in the way of the next publish.
   bool takes_messages() const {
@@ -101,6 +105,8 @@ class ClientConnection : public ShardClient {
   std::size_t part_bytes() const { return part_bytes_; }
   void count_part(std::size_t size) { part_bytes_ += size; }
   void uncount_parts(std::size_t size);
+  // Whether the node can spare so much for an unusually large request.
+  bool may_keep(std::size_t bytes);
   void exclusive_queue_declared() { has_exclusive_queues_ = true; }
   // Closes the channel, or the connection if the error says so.
   void fail(ChannelNumber channel, ProtocolError error);
@@ -198,7 +204,7 @@ class ClientConnection : public ShardClient {
   void parse(std::string_view bytes);
   void count_unfinished_frame();
   void await_turn();
-  void watch_turn(Shard::Clock::time_point now);
+  void watch_unfinished_input(Shard::Clock::time_point now);
   void read_again();
   void go_on();  // Parses what waits, and then reads again.
   void tell_window();

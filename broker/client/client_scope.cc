@@ -5,6 +5,7 @@
 #include "broker/access/rules/access_rules.h"
 #include "broker/model/arguments/equivalence.h"
 #include "broker/model/arguments/resource_text.h"
+#include "protocols/limits.h"
 
 namespace coney {
 
@@ -82,9 +83,29 @@ void ClientScope::fail_without_home(const CatalogQueue& queue) {
                      ErrorKind::kNoLeader));
 }
 
+bool ClientScope::keep(std::size_t bytes, std::string_view what) {
+  if (connection().may_keep(bytes)) return true;
+  fail_connection(ReplyCode::kResourceError, "the node lacks the memory for " + std::string(what));
+  return false;
+}
+
+bool ClientScope::keep(const amqp::Table& arguments) {
+  constexpr std::size_t kGrowthInMemory = 8;
+  std::string encoded;
+  amqp::encode_table(encoded, arguments);
+  return encoded.size() <= limit::kUsualKeptField ||
+         keep(kGrowthInMemory * encoded.size(), "such large arguments");
+}
+
 // ---- the topology ----
 
 std::optional<PermittedCommand> ClientScope::permit(TopologyCommand command) {
+  const auto fits = [&]<typename Command>(const Command& each) {
+    if constexpr (requires { each.record.arguments; } && !std::is_same_v<Command, Unbind>)
+      return keep(each.record.arguments);
+    return true;
+  };
+  if (!std::visit(fits, command)) return std::nullopt;
   std::optional<PermittedCommand> permitted;
   passes(PermittedCommand::check(*this, std::move(command), permitted));
   return permitted;

@@ -72,6 +72,9 @@ class ClientScope final : public Requester {
   // The same of a queue that the client must have the permission to read.
   CatalogQueue* find_readable_queue(std::string_view name);
   void fail_without_queue(std::string_view name);
+  // These fail the request and return false if the node cannot spare the memory.
+  bool keep(std::size_t bytes, std::string_view what);
+  bool keep(const amqp::Table& arguments);
   void fail_without_leader(std::string_view queue);
   void fail_without_home(const CatalogQueue& queue);
 

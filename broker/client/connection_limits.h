@@ -10,6 +10,7 @@
 #include <string>
 #include <string_view>
 
+#include "broker/client/spare_memory.h"
 #include "broker/client/unfinished_frames.h"
 #include "broker/model/stats/client_protocol.h"
 #include "persistence/stored_ids.h"
@@ -44,6 +45,7 @@ class ConnectionLimits {
   void remove_bytes_in_alarm(std::uint64_t bytes);
 
   UnfinishedFrames& unfinished_frames() { return unfinished_frames_; }
+  SpareMemory& spare_memory() { return spare_memory_; }
 
   // In a cluster users and vhosts have their connections on all nodes. Of this one, when they are
   // others than the last time.
@@ -60,6 +62,7 @@ class ConnectionLimits {
   void remove(Counts ConnectionCounts::* counts, std::string_view name, std::int64_t count);
 
   UnfinishedFrames unfinished_frames_;
+  SpareMemory spare_memory_;
   std::mutex mutex_;
   std::int64_t node_ = 0;
   std::array<std::uint64_t, kProtocolTraits.size()> of_protocols_{};

@@ -139,7 +139,7 @@ Consumers::Consumers(ClientScope& client, ChannelOutput& output,
 }
 
 void Consumers::subscribe(SubscribeRequest request, Subscribed then) {
-  if (!check_new(request.tag)) return;
+  if (!check_new(request.tag) || !client_.keep(request.arguments)) return;
   if (request.queue == kDirectReplyQueue && !request.has_link_credit)
     return consume_direct_replies(request, then);
   const CatalogQueue* queue = client_.find_readable_queue(request.queue);

@@ -10,6 +10,7 @@
 #include "broker/queue/storage/shard_storage.h"
 #include "broker/shard/peer_links.h"
 #include "broker/shard/server_context.h"
+#include "protocols/limits.h"
 
 namespace coney {
 
@@ -200,6 +201,12 @@ void Router::dispatch(MessageRef&& message, bool mandatory, Requesters requester
   stats_.published(route_.exchange, route_.queues.size(), 1);
   client_.shard().counters().count_messages(protocol_, message->body().size(), 1);
   if (uncommitted_.transactional) {
+    const std::size_t size =
+        message->size() + sizeof(Uncommitted::Publish) + route_.queues.size() * sizeof(QueueId);
+    uncommitted_.bytes += size;
+    if (uncommitted_.bytes > limit::kUsualTransactions &&
+        !client_.keep(size, "so large a transaction"))
+      return;
     uncommitted_.publishes.push_back(
         {std::move(message), route_.queues, {requesters.begin(), requesters.end()}, mandatory});
     return;

@@ -21,6 +21,7 @@ struct Uncommitted {
   bool transactional = false;  // tx.select has come: what is asked for waits here
   std::vector<Publish> publishes;
   std::vector<std::pair<DeliveryTag, Settlement>> settled;
+  std::size_t bytes = 0;  // Of the publishes.
 };
 
 }  // namespace coney

@@ -15,6 +15,7 @@ struct UnfinishedFrames {
   std::atomic<std::uint64_t> budget{UINT64_MAX};
   std::atomic<std::uint64_t> bytes{0};
   std::atomic<bool> is_turn_taken{false};
+  std::atomic<std::chrono::steady_clock::time_point> turn_wanted_at{};
 
   void set_memory_limit(std::uint64_t limit) { budget = limit / 4; }
   bool are_too_large() const { return bytes > budget; }
@@ -43,9 +44,12 @@ class UnfinishedFrame {
   // Takes the turn if that is necessary and possible.
   bool may_grow(Time now) {
     if (turn_since_ || !all_.are_too_large()) return true;
-    if (all_.is_turn_taken.exchange(true)) return false;
-    turn_since_ = now;
-    bytes_before_turn_ = bytes_;
+    if (all_.is_turn_taken.exchange(true)) {
+      all_.turn_wanted_at = now;
+      return false;
+    }
+    turn_since_ = advanced_at_ = now;
+    bytes_before_turn_ = bytes_at_advance_ = bytes_;
     return true;
   }
   void give_up_turn() {
@@ -53,15 +57,25 @@ class UnfinishedFrame {
     turn_since_.reset();
   }
   // The client is so slow that it keeps others waiting.
-  bool wastes_turn(Time now, Time last_read) const {
-    constexpr std::chrono::seconds kSilence{2}, kWholeTurn{60};
-    return turn_since_ && all_.are_too_large() &&
-           (now - std::max(last_read, *turn_since_) > kSilence || now - *turn_since_ > kWholeTurn);
+  bool wastes_turn(Time now, bool has_alarm) {
+    constexpr std::chrono::seconds kStep{2}, kWholeTurn{60};
+    constexpr std::uint64_t kBytesOfStep = 128 << 10;
+    if (!turn_since_) return false;
+    const bool hinders =
+        all_.are_too_large() && (has_alarm || now - all_.turn_wanted_at.load() < kStep);
+    if (!hinders) turn_since_ = now;
+    if (!hinders || bytes_ >= bytes_at_advance_ + kBytesOfStep) {
+      advanced_at_ = now;
+      bytes_at_advance_ = bytes_;
+    }
+    return now - advanced_at_ > kStep || now - *turn_since_ > kWholeTurn;
   }
+  bool is_beyond_budget() const { return all_.are_too_large(); }
 
  private:
   UnfinishedFrames& all_;
-  std::uint64_t bytes_ = 0, bytes_before_turn_ = 0;
+  std::uint64_t bytes_ = 0, bytes_before_turn_ = 0, bytes_at_advance_ = 0;
+  Time advanced_at_;
   std::optional<Time> turn_since_;
 };
 

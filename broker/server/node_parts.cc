@@ -284,6 +284,7 @@ NodeParts::Failure NodeParts::open_storage() {
     }
   }
   std::vector<ShardStorage*> shards;
+  shards.reserve(shards_.size());
   for (const auto& shard : shards_) shards.push_back(&shard->storage());
   const LogFileNumber member_since = cluster_ ? cluster_->since() : LogFileNumber{};
   // With each file that goes, groups write again what is under way; and their messages stay longer.

@@ -11,6 +11,7 @@ from proton import Delivery, Message, symbol
 from conformance.amqp10.client import at_exchange, at_queue
 from conformance.checks import expect
 from conformance.mqtt import packets
+from conformance.replay import codec
 from conformance.streams import frames
 from conformance.streams.frames import Code, Key
 
@@ -86,7 +87,21 @@ def consumers(place: Place, names: list[str]) -> None:
             place.amqp.wait(f"{method}-ok")
 
 
+@field("0-9-1: channels", 2000)
+def channels(place: Place, names: list[str]) -> None:
+    place.amqp.socket.sendall(b"".join(codec.method_frame(2 + n, "channel.open") for n in range(len(names))))
+    for _ in names:
+        place.amqp.wait("channel.open-ok")
+
+
 # --- AMQP 1.0 ---
+
+@field("1.0: sessions and links", 60)
+def links(place: Place, names: list[str]) -> None:
+    client = place.amqp10()
+    for name in names:
+        client.sender(at_exchange("amq.topic", name))
+
 
 def annotations_of(names: list[str]) -> dict[symbol, bool]:
     return {symbol(f"x-{name}"): True for name in names}
@@ -167,7 +182,20 @@ def unreleased(place: Place, names: list[str]) -> None:
         device.wait(packets.Kind.PUBREC)
 
 
+@field("MQTT: abandoned sessions", 300)
+def sessions(place: Place, names: list[str]) -> None:
+    for name in names:
+        place.mqtt().connect(name, clean=False, session_expiry=600).subscribe(name).disconnect()
+
+
 # --- STOMP ---
+
+@field("STOMP: subscriptions", 1000)
+def subscriptions(place: Place, names: list[str]) -> None:
+    client = place.stomp().connect()
+    for name in names:
+        client.call("SUBSCRIBE", destination="/queue/q", id=name)
+
 
 @field("STOMP: headers", 90)
 def stomp_headers(place: Place, names: list[str]) -> None:

@@ -68,8 +68,9 @@ def check_growth(about: str) -> None:
     few = chance.randint(most // 12, most // 10)
     names = [f"n{number:05x}" for number in chance.sample(range(1 << 20), 10 * few)]
     lists = [names[:1], names[:few], names]
-    counted_broker().work_for(field, names[:1])  # The first use also pays for caches.
-    expect_proportion("instructions", [counted_broker().work_for(field, each) for each in lists], SPARE_INSTRUCTIONS)
+    # Caches, timers and statistics only ever add instructions, so the least count is the truest.
+    work = [min(counted_broker().work_for(field, each) for _ in range(2)) for each in lists[1:]]
+    expect_proportion("instructions", [0, *work], SPARE_INSTRUCTIONS)
     expect_proportion("bytes of memory", [memory_for(field, each) for each in lists], SPARE_MEMORY)
 
 

@@ -26,24 +26,31 @@ def routing_keys(place):
     expect(place.amqp.count(queue), 1)
 
 
+def with_properties(count):
+    """Proton cannot encode so many."""
+    items = (2 * count).to_bytes(4) + b"".join(b"\xa1\5%05d\x40" % number for number in range(count))
+    return b"\0\x53\x74\xd1" + len(items).to_bytes(4) + items + b"\0\x53\x75\xa0\1x"
+
+
 @in_fresh_vhost("a message may have 32,768 properties")
 def properties(place):
     queue, device = place.tap("t"), place.mqtt().connect("device")
     expect(device.publish("t", user=[("a", "")] * MANY), 0)
     device.send("t", user=[("a", "")] * (MANY + 1))
-    expect(device.end(), Reason.QUOTA_EXCEEDED)
+    expect(device.end(), Reason.QUOTA)
     sender = place.amqp10().sender(at_exchange("amq.topic", "t"))
-    expect(sender.send(Message("x", properties=dict.fromkeys(map(str, range(MANY))))), "accepted")
-    refused = refusal(lambda: sender.send(Message("x", properties=dict.fromkeys(map(str, range(MANY + 1))))))
+    expect(sender.send(with_properties(MANY)), "accepted")
+    sender.start(with_properties(MANY + 1))
+    refused = sender.client.ending(sender.link)
     expect((refused.condition, place.amqp.count(queue)), ("amqp:resource-limit-exceeded", 2))
 
 
 @in_fresh_vhost("a filter that is too deep is refused alone, and a packet with too many filters as a whole")
 def filters(place):
     device = place.mqtt().connect("device")
-    expect(device.ask({"." * 511: 1, "." * 512: 1, "t": 1}), [1, Reason.QUOTA_EXCEEDED, 1])
+    expect(device.ask({"." * 511: 1, "." * 512: 1, "t": 1}), [1, Reason.QUOTA, 1])
     device.write(packets.subscribe(V5, dict.fromkeys(map(str, range(MANY + 1)), 1)))
-    expect(device.end(), Reason.QUOTA_EXCEEDED)
+    expect(device.end(), Reason.QUOTA)
 
 
 @in_fresh_vhost("the levels of a session's filters count across its connections, until it unsubscribes")
@@ -52,7 +59,7 @@ def levels(place):
     device = place.mqtt().connect("device", **LASTING)
     expect(set(device.ask(dict.fromkeys(deep, 1))), {1})
     device = place.mqtt().connect("device", **LASTING)
-    expect(device.ask({"t": 1, deep[0]: 0}), [Reason.QUOTA_EXCEEDED, 0])
+    expect(device.ask({"t": 1, deep[0]: 0}), [Reason.QUOTA, 0])
     device.unsubscribe(deep[0])
     expect(device.ask({"t": 1}), [1])
 

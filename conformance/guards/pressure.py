@@ -8,6 +8,7 @@ import time
 from conformance.amqp10.client import refusal
 from conformance.checks import expect
 from conformance.mqtt import packets
+from conformance.mqtt.stage import LASTING
 from conformance.replay import codec
 from conformance.streams.frames import Code
 from conformance.waiting import until
@@ -17,8 +18,7 @@ from .stage import MIB, in_fresh_vhost, with_settings
 SMALL_NODE = "vm_memory_high_watermark.absolute = 256MiB"
 
 
-@with_settings("a client of 0-9-1 that does not read its answers is not read either, and loses none",
-               "max_message_size = 1048576")
+@in_fresh_vhost("a client of 0-9-1 that does not read its answers is not read either, and loses none")
 def unread_answers(place):
     request = codec.method_frame(1, "basic.cancel", {"consumer_tag": "t" * 250})
     link, requests, sent = place.amqp.socket, request * 1000, 0
@@ -62,6 +62,45 @@ def unfinished_messages(place):
     until("the reason in the log", lambda: "incomplete messages" in place.broker.log.read_text())
     large_publish(place, "whole").wait(packets.Kind.PUBACK)
     assert place.peak_memory() < 256 * MIB
+
+
+TINY_NODE = "vm_memory_high_watermark.absolute = 128MiB"
+
+
+@with_settings("a publisher that keeps nobody waiting may pause within a large message", TINY_NODE)
+def pause(place):
+    queue = place.tap("t")
+    frames = codec.content_frames(1, {"routing_key": queue}, {}, bytes(36 * MIB), 131_072)
+    place.amqp.socket.sendall(frames[:-MIB])
+    assert not select.select([place.amqp.socket], [], [], 4)[0], "the connection has ended"
+    place.amqp.socket.sendall(frames[-MIB:])
+    until("the message", lambda: place.amqp.count(queue) == 1)
+
+
+def expect_service(place):
+    device = place.mqtt().connect("ordinary").subscribe("t")
+    device.publish("t", "served")
+    expect(device.texts(1), ["served"])
+
+
+@with_settings("deep filters of many sessions are refused before they block ordinary clients", TINY_NODE)
+def deep_sessions(place):
+    for session in range(8):
+        device = place.mqtt().connect(f"deep-{session}", **LASTING)
+        codes = device.ask({f"{session}x{number}{'.a' * 498}": 1 for number in range(400)})
+    assert packets.Reason.QUOTA in codes
+    expect_service(place)
+
+
+@with_settings("a transaction that does not fit into memory is refused, and blocks nobody", TINY_NODE)
+def large_transaction(place):
+    frames = codec.content_frames(1, {"routing_key": place.tap("unused")}, {}, bytes(MIB), 131_072)
+    place.amqp.call("tx.select")
+    with contextlib.suppress(OSError):
+        for _ in range(200):
+            place.amqp.socket.sendall(frames)
+    until("the reason in the log", lambda: "so large a transaction" in place.broker.log.read_text())
+    expect_service(place)
 
 
 @in_fresh_vhost("a wrong password is answered after three seconds, and a long name is cut in the log")

@@ -13,7 +13,8 @@ HARMLESS = {
     "They compute, or manage memory.": """
         __assert_fail __cxa_atexit __cxa_finalize __errno_location __isoc99_sscanf __libc_single_threaded
         __libc_start_main __sched_cpucount __stack_chk_fail abort abs aligned_alloc bcmp calloc ceil ceilf floor free
-        gmtime_r inet_ntop inet_pton isalnum isdigit isspace isxdigit llround madvise malloc malloc_trim memchr memcmp
+        gmtime_r inet_ntop inet_pton isalnum iscntrl isdigit isspace isxdigit llround madvise malloc malloc_trim
+        memchr memcmp
         memrchr
         memcpy memmove memset munmap pow realloc round sigaddset sigemptyset sigfillset sigismember snprintf sprintf
         strcasecmp strcat strchr strcmp strcpy strerror strerror_r strftime strlen strncat strncpy strnlen strrchr

@@ -86,6 +86,7 @@ void TopicExchange::visit_matches(std::string_view routing_key, Visit visit) con
   NodeSet anywhere{room_.data() + 2 * most};  // These '#' nodes also swallow every further word.
   current.add(kRoot);
   enter_hash_children(kRoot, anywhere);
+  const auto is_leaf = [this](NodeId node) { return nodes_[node].is_leaf(); };
   const auto has_literals = [this](NodeId node) { return nodes_[node].literal_children != 0; };
   WordReader words(routing_key);
   while (auto text = words.next()) {
@@ -98,6 +99,7 @@ void TopicExchange::visit_matches(std::string_view routing_key, Visit visit) con
     for (NodeId node : current) step(node, word, reached, anywhere);
     for (NodeId node : entered_before) step(node, word, reached, anywhere);
     current = std::exchange(reached, NodeSet{current.first});
+    if (current.first == current.last && std::ranges::all_of(anywhere, is_leaf)) break;
   }
   for (NodeId node : current) visit(node);
   for (NodeId node : anywhere) visit(node);

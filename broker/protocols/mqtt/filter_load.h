@@ -31,6 +31,17 @@ class FilterLoad {
     return true;
   }
 
+  // The spare memory that one shard needs for the filter that was added last.
+  std::size_t unusual_cost_of(std::string_view filter) const {
+    constexpr std::size_t kBytesOfLevel = 128, kBytesOfBinding = 512;
+    const std::size_t levels = levels_of(filter);
+    const bool is_usual = levels <= limit::kUsualLevelsOfFilter &&
+                          levels_ <= limit::kUsualLevelsOfSession &&
+                          filter.size() <= limit::kUsualKeptField &&
+                          bytes_ <= kBytesOfLevel * limit::kUsualLevelsOfSession;
+    return is_usual ? 0 : kBytesOfBinding + kBytesOfLevel * levels + 2 * filter.size();
+  }
+
  private:
   // Each word of the binding key takes a node of the exchange's trie.
   static std::size_t levels_of(std::string_view filter) {

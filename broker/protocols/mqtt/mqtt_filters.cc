@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cassert>
+#include <set>
 
 #include "broker/access/rules/access_rules.h"
 #include "broker/access/rules/declare_rules.h"
@@ -10,6 +11,7 @@
 #include "broker/protocols/mqtt/mqtt_session.h"
 #include "broker/protocols/mqtt/state/queue_names.h"
 #include "broker/protocols/mqtt/state/session_queues.h"
+#include "broker/shard/server_context.h"
 #include "protocols/limits.h"
 #include "protocols/mqtt/broker_packets.h"
 #include "protocols/mqtt/topic.h"
@@ -117,13 +119,22 @@ bool MqttFilters::begin_request(std::span<const mqtt::Subscribe> packets, mqtt::
   }
   FilterLoad load = own_.load();
   for (const auto& [filter, set] : shared_) load.add(filter);
+  std::set<std::string_view> counted;
+  const auto admits = [&](std::string_view filter) {
+    const std::size_t catalogs = session_.scope().shard().server().shards.size() + 2;
+    return load.try_to_add(filter) &&
+           session_.connection().may_keep(catalogs * load.unusual_cost_of(filter));
+  };
   for (auto [filter, options] : items) {
     const bool is_shared = mqtt::is_shared(filter);
     if (is_bridge_ && !is_shared) options.no_local = options.retain_as_published = true;
     // A message that the client has not released could go to another member meanwhile.
     if (is_shared && session_.hold().lasts()) options.qos = std::min<std::uint8_t>(options.qos, 1);
     std::string kept = is_shared ? std::string(filter) : routed_filter(session_.config(), filter);
-    if (subscribes && !own_.find(kept) && !shared_.contains(kept) && !load.try_to_add(kept)) {
+    const bool is_new =
+        subscribes && !own_.find(kept) && !shared_.contains(kept) && counted.insert(filter).second;
+    if (is_new && !admits(kept)) {
+      counted.erase(filter);
       request->reasons.push_back(mqtt::Reason::kQuotaExceeded);
       request->items.emplace_back();
       continue;
@@ -371,7 +382,7 @@ void MqttFilters::answer() {
   if (const auto refused = std::ranges::count(request->reasons, mqtt::Reason::kQuotaExceeded)) {
     log::warning(log::Category::kConnection,
                  "connection {}: {} topic filters are refused, because they are too deep or the "
-                 "session has too many",
+                 "session has too many for the limits or the memory",
                  session_.connection().identity().title(), refused);
   }
   if (request->refusal && session_.config().disconnect_on_unauthorized)

@@ -91,6 +91,9 @@ void MqttSession::claim(const mqtt::Connect& connect) {
   wanted.follows_mosquitto = mqtt_habits_in(scope().catalog()) == MqttHabits::kMosquitto;
   if (connect.will) add_will(*connect.will, wanted);
   if (scope().rights().has_questions()) return;
+  if (wanted.will.size() > limit::kUsualKeptField && !connection_.may_keep(4 * wanted.will.size()))
+    return connection_.disconnect(mqtt::Reason::kQuotaExceeded,
+                                  "the node lacks the memory for so large a will");
   const std::string properties = connack_properties(connect, wanted.expiry);
   if (mqtt::connack(version(), {}, false, properties).size() >
       connect.properties.maximum_packet_size.value_or(UINT32_MAX)) {

@@ -83,6 +83,8 @@ bool StompTransactions::make_room(Open& transaction, std::size_t bytes) {
                             fmt::format("open transactions hold more than {} bytes", kMostBytes));
     return false;
   }
+  if (bytes_ > limit::kUsualTransactions && !client_.keep(bytes, "so large a transaction"))
+    return false;
   transaction.bytes += bytes;
   bytes_ += bytes;
   return true;

@@ -69,11 +69,11 @@ void Runner::start(const Schedule& schedule, const ActorPtr& actor) {
     StorageResult<void> done = StorageError{StorageErrorCode::kIo, "see the node's log"};
     attempt([&] { done = work(job); });
     if (!done) job.run.error = done.error().message;
-    mailbox_.post([this, job] { finish(job); });
+    mailbox_.post([this, ended = job]() mutable { finish(ended); });
   });
 }
 
-void Runner::finish(Job job) {
+void Runner::finish(Job& job) {
   job.run.finished = services_.wall_milliseconds();
   const AuditEvent event = run_event(job.run, job.actor);
   std::vector<AuditEvent> events{event};

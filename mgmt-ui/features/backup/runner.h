@@ -46,7 +46,7 @@ class Runner {
     BackupSeries::Paths deleted{};
   };
 
-  void finish(Job job);
+  void finish(Job& job);
   // These run on the backup's thread.
   StorageResult<void> work(Job& job);
   StepReply ask(const std::string& node, const std::string& path, const boost::json::object& body);

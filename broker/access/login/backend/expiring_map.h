@@ -26,6 +26,7 @@ class ExpiringMap {
   }
 
   // An entry that is there already keeps its value and its age. REQUIRES: `now` never goes back.
+  // NOLINTNEXTLINE(performance-unnecessary-value-param): try_emplace() moves the value.
   void add(const std::string& key, T value, Clock::time_point now) {
     expire(now);
     const auto [entry, is_new] = values_.try_emplace(key, std::move(value));

@@ -65,6 +65,7 @@ class Channel final : public ClientChannel {
   void send_confirm(PublishSequence sequence, bool multiple, bool accepted) override;
   void send_return(const MessageRef& message) override;
   void forget_content() override { publisher_.forget_content(); }
+  void on_tick() override { publisher_.shrink(); }
 
   // Decodes the method's arguments and gives it to `handler`.
   template <typename Method, typename Handler>

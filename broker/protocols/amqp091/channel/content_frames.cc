@@ -92,6 +92,7 @@ void send_frames(ClientScope& client, std::size_t method_size, const MessageRef&
 }  // namespace
 
 void send_content(ClientScope& client, std::string_view method, const MessageRef& message) {
+  client.connection().note_message_in_answer(message->size());
   send_frames(client, method.size(), message, message->header(),
               [&](char* to) { return amqp::wire::store_bytes(to, method); });
 }

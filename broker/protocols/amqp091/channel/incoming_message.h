@@ -16,6 +16,7 @@
 #include "broker/model/message/message.h"
 #include "broker/protocols/amqp091/channel/published_header.h"
 #include "broker/topology/protocol_error.h"
+#include "protocols/limits.h"
 
 namespace coney {
 
@@ -75,6 +76,12 @@ class IncomingMessage {
     if (builder_.active()) builder_.append(body);
   }
   void reset() { *this = {}; }
+  // Gives back the memory of an unusually large header, unless its message is still here.
+  void shrink() {
+    if (!arriving() && !builder_.active() && envelope_.properties &&
+        header_->kept_bytes() > limit::kUsualKeptField)
+      reset();
+  }
 
   // ---- once it has arrived; views hold until the next begins ----
   // Without properties in the envelope, there is no message.

@@ -32,6 +32,8 @@ class PublishedHeader {
   // The properties name no further routing keys, and have nothing that needs a check.
   bool is_plain() const { return is_plain_; }
 
+  std::size_t kept_bytes() const { return canonical_.capacity(); }
+
  private:
   bool sort_headers(std::string_view payload);
   void rewrite(std::string_view reply_address);

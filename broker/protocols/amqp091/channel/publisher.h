@@ -39,6 +39,7 @@ class Publisher {
   // Checks and routes the message that has arrived. If that leaves questions for a login backend,
   // the message stays, and this has to be called again when they are answered.
   void take_message();
+  void shrink() { incoming_.shrink(); }
   void forget_content() {
     uncount_parts();
     incoming_.reset();
