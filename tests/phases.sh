@@ -56,7 +56,9 @@ further_phases=(
   "pods            the container image under the operator's layout, the Helm chart and Compose"
   "optimised       suites of all protocols, and kills, against the broker of the package"
 )
-waiting_phases=(peers streams mqtt-all clients amqp10 stomp-all healthy sameness)  # They run side by side.
+# These run side by side.
+waiting_phases=(wire pika mqtt http stomp stream-wire limits golden
+  peers streams mqtt-all clients amqp10 stomp-all healthy sameness)
 last_release=dce835a9  # 0.4.0
 
 definitions=(dev cmake/system.sh tests/{phases,folders}.sh tests/runner/{runner,passes}.sh)
