@@ -169,7 +169,10 @@ class Shovel final : public Bridge {
         on_confirm(before + n + 1, false, stored.answer.has_taken(n));
     };
     sent_ += sending_.size();
-    target_->store(plan_.text("dest-queue").value_or(""), std::exchange(sending_, {}), {}, confirm);
+    const Transfer marks{std::min<std::uint64_t>(redelivered_, sending_.size())};
+    redelivered_ -= marks.redelivered;
+    target_->store(plan_.text("dest-queue").value_or(""), std::exchange(sending_, {}), marks,
+                   confirm);
   }
 
   void prepare_destination(ClientSession& destination) override {
@@ -202,7 +205,8 @@ class Shovel final : public Bridge {
     return limit_ ? *limit_ - std::min(*limit_, transit_.arrived() + transit_.size()) : UINT64_MAX;
   }
 
-  MessageRef convert(MessageRef message, bool /*redelivered*/) override {
+  MessageRef convert(MessageRef message, bool redelivered) override {
+    if (target_ && redelivered) ++redelivered_;
     if (is_to_amqp10_)
       return conversion_.to_amqp10(std::move(message), context_.server.wall_clock());
     if (is_from_amqp10_) message = conversion_.to_amqp091(std::move(message));
@@ -261,6 +265,7 @@ class Shovel final : public Bridge {
   std::optional<moving::TargetVhost> target_;
   std::vector<MessageRef> sending_;
   PublishSequence sent_ = 0;
+  std::uint64_t redelivered_ = 0;  // Not sent yet. A queue delivers these before all others.
 };
 
 }  // namespace

@@ -68,10 +68,11 @@ def fails_into(queue):
     return {"x-dead-letter-exchange": "", "x-dead-letter-routing-key": queue}
 
 
-@check("a task that has passed two queues is sent back with fresh retries, and its next failure is no cycle")
+@check("a task that has passed two queues is sent back with fresh retries, and its next failure is kept")
 def second_failure():
     with Broker() as broker, channel_of(broker) as channel:
-        channel.queue_declare("errors", durable=True)
+        channel.queue_declare("errors", durable=True, arguments={
+            "x-message-deduplication": True, "x-cache-size": 9, "x-deduplication-header": "task"})
         channel.queue_declare("second", durable=True, arguments={**fails_into("errors"), "x-message-ttl": 1})
         channel.queue_declare("work", durable=True, arguments={**fails_into("second"), "x-message-ttl": 1})
         channel.basic_publish("", "work", b"m", pika.BasicProperties(headers={"task": "t", "retries": 3}))
@@ -96,7 +97,58 @@ def single_queues():
         expect((method.exchange, method.routing_key, length(here, "copy")), ("amq.topic", "a.b", 0))
 
 
-@check("the password of a move is in no answer, export or log")
+def url_of(broker):
+    return f"http://guest:guest@{broker.host}:{broker.management_port}"
+
+
+def await_states(broker, **states):
+    until(f"the states {states}", lambda: states.items() <= {
+        row["name"]: row["state"] for row in broker.get("/coney/move")["queues"]}.items(), 0.2)
+
+
+@check("retries stay where their consumers are, and a queue does not expire while it waits for them")
+def retries():
+    with Broker() as old, Broker() as new, channel_of(new) as here:
+        with channel_of(old) as there:
+            there.queue_declare("work", durable=True, arguments={"x-expires": 4000})
+            there.basic_consume("work", print)
+            there.queue_declare("fixed", durable=True, arguments={**fails_into("work"), "x-message-ttl": 600_000})
+            there.queue_declare("own", durable=True, arguments=fails_into("work"))
+            there.basic_publish("", "fixed", b"m")
+            there.basic_publish("", "own", b"m", pika.BasicProperties(expiration="600000"))
+            until("the connection is listed", lambda: old.get("/connections"))
+            new.ctl("move_from_rabbitmq", url_of(old), "--no-wait")
+            here.queue_declare("control", durable=True, arguments={"x-expires": 5000})
+            await_states(new, fixed="has_consumers", own="has_consumers")
+            until("another queue has expired", lambda: new.api("GET", "/queues/%2F/control")[0] == 404, 0.2)
+            expect([length(here, name) for name in ("work", "fixed", "own")], [0, 0, 0])
+            there.exchange_declare("late", durable=True)
+        await_states(new, fixed="done", own="done", work="done")
+        expect([length(here, name) for name in ("fixed", "own")], [1, 1])
+        assert "Only RabbitMQ has the exchange late" in new.ctl("finish_move")
+
+
+@check("a stream is not done if its copy is deleted or its original is replaced")
+def changed_streams():
+    def create(name, count):
+        old.api("PUT", f"/queues/%2F/{name}", {"durable": True, "arguments": {"x-queue-type": "stream"}})
+        for _ in range(count):
+            old.publish(name, "m")
+
+    with Broker(listeners=["stream"]) as old, Broker() as new:
+        for name in "deleted", "replaced", "kept":
+            create(name, 2)
+        new.ctl("move_from_rabbitmq", url_of(old), "--no-wait")
+        await_states(new, deleted="done", replaced="done", kept="done")
+        new.api("DELETE", "/queues/%2F/deleted")
+        await_states(new, deleted="blocked")
+        old.api("DELETE", "/queues/%2F/replaced")
+        create("replaced", 4)
+        new.restart_cleanly()
+        await_states(new, replaced="blocked", kept="done")
+
+
+@check("the password of a move is in no list, export or log")
 def secret():
     with Broker() as old, Broker() as new:
         old.api("PUT", "/users/mover", {"password": "sesame", "tags": "administrator"})

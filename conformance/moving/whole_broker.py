@@ -6,6 +6,7 @@ The checks are the steps of one move.
 
 import os
 import pathlib
+from decimal import Decimal
 
 import pika
 import proton
@@ -48,6 +49,11 @@ def fill_queues():
             channel.queue_bind(name, "amq.direct", name)
         channel.basic_publish("amq.direct", "routed", b"r", pika.BasicProperties(
             delivery_mode=2, headers=HEADERS, user_id="guest", type="t"))
+        for limit in 2, 20:  # RabbitMQ 4.3 cannot show a decimal over AMQP 1.0.
+            channel.queue_declare(f"prices{limit}", durable=True, arguments={
+                "x-queue-type": "quorum", "x-delivery-limit": limit})
+            for _ in range(12):
+                channel.basic_publish("", f"prices{limit}", b"p", pika.BasicProperties(headers={"p": Decimal("1.5")}))
         quick = channel.connection.channel()
         for number in range(BACKLOG):
             quick.basic_publish("", "backlog", b"%d" % number, PERSISTENT)
@@ -147,6 +153,7 @@ def finish():
 @check("messages keep their route, properties and sections")
 def messages():
     with channel_of(node) as channel:
+        assert min(length(channel, "prices2"), length(channel, "prices20")) >= 12
         for queue in "routed", "other":
             method, properties, _ = channel.basic_get(queue)
             expect((method.exchange, method.routing_key), ("amq.direct", "routed"))

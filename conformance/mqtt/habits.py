@@ -31,8 +31,8 @@ def single_subscribes(place):
 def mosquitto(place):
     behave_like(place, "mosquitto")
     client = place.connect("flows", user="", password="")
-    client.subscribe("a/#", subscription_id=1).subscribe("a/b", subscription_id=2).publish("a/b")
-    expect(sorted(each.properties["subscription_id"] for each in client.rest()), [[1], [2]])
+    client.subscribe("a/#", subscription_ids=1).subscribe("a/b", subscription_ids=2).publish("a/b")
+    expect(sorted(each.properties["subscription_ids"] for each in client.rest()), [[1], [2]])
     expect(client.subscribe("$SYS/broker/clients/connected", 0).texts(1), ["1"])
 
 

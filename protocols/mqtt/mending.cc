@@ -87,7 +87,9 @@ class Mender {
   void mend_connect() {
     put(from_.binary());
     version_ = Version{from_.u8()};
-    const unsigned flags = from_.u8();
+    result_.first &= 0xF0;
+    unsigned flags = from_.u8();
+    if ((flags & 0x18) == 0x18) flags &= ~0x10U;  // A will with QoS 3 gets QoS 1.
     const bool has_will = (flags & 4) != 0;
     to_.u8(static_cast<std::uint8_t>(version_));
     to_.u8(static_cast<std::uint8_t>(flags & (has_will ? 0xFEU : 0xC6U)));

@@ -40,6 +40,7 @@ class BatchReader final : private SessionListener {
   std::uint64_t epoch() const { return epoch_; }
   // REQUIRES: the tag is of this epoch.
   void acknowledge(DeliveryTag tag) { source_.session()->acknowledge(tag, false); }
+  void give_back(DeliveryTag tag) { source_.channel()->requeue(tag); }
   void close();
   bool is_closed() { return !source_.session() && !viewer_.session(); }
 

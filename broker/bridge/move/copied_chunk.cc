@@ -110,6 +110,11 @@ bool read_contents(const StoredChunk& chunk, CopyEntries& into) {
 
 }  // namespace
 
+bool has_later_messages(std::string_view chunk, QueuePosition end, std::uint64_t time) {
+  const auto read = read_chunk(chunk);
+  return read && read->kind == ChunkKind::kMessages && read->first < end && read->time > time;
+}
+
 bool add_chunk(std::string_view chunk, CopyEntries& part) {
   const auto read = read_chunk(chunk);
   CopyEntries more{.from = part.next};

@@ -1,6 +1,7 @@
 #include "broker/bridge/move/fetched_message.h"
 
 #include "amqp/canonical_table.h"
+#include "broker/config/plain_text.h"
 #include "broker/model/amqp10_message/annotation_names.h"
 #include "broker/model/amqp10_message/delivered_sections.h"
 #include "broker/model/amqp10_message/published_sections.h"
@@ -68,7 +69,8 @@ MessageRef read_view(std::string_view payload) {
 bool is_view_of(const Message& view, const Message& delivered) {
   const amqp::PropertyList one = property_list_of(view), other = property_list_of(delivered);
   const bool may_have_same_id =
-      !one.message_id || !other.message_id || one.message_id == other.message_id;
+      !one.message_id || !other.message_id ||
+      lower_case(*one.message_id) == lower_case(*other.message_id);  // A UUID loses its capitals.
   return view.routing() == delivered.routing() && view.body() == delivered.body() &&
          may_have_same_id;
 }

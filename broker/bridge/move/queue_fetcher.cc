@@ -27,6 +27,10 @@ class QueueFetcher final : public BridgeTask, private SessionListener {
     if (const auto lost = counter_.check(now)) lose_counter(*lost);
     if (auto batch = reader_.turn(now)) take(*std::exchange(reading_, nullptr), std::move(*batch));
     if (!deadline_) {
+      if (now >= renew_at_) {
+        renew_at_ = now + 1s;
+        target_.renew(plan_.move, renewals_++);
+      }
       visit_next(now);
       read_next();
     } else if (storing_ == 0 && !reading_ && !std::exchange(is_closing_, true)) {
@@ -54,6 +58,7 @@ class QueueFetcher final : public BridgeTask, private SessionListener {
       open.push_back(amqp::Value::table(with_fields({{"name", queue.name},
                                                      {"left", queue.ready + queue.batch.size()},
                                                      {"consumers", queue.consumers},
+                                                     {"delays", queue.delays()},
                                                      {"reason", queue.reason}})));
     }
     amqp::Table all = with_fields({{"vhost", plan_.vhost},
@@ -66,7 +71,7 @@ class QueueFetcher final : public BridgeTask, private SessionListener {
 
  private:
   static constexpr std::size_t kBatchBytes = std::size_t{4} << 20, kLargestBatch = 1000;
-  static constexpr unsigned kTriesWithSections = 3;
+  static constexpr unsigned kTriesWithSections = 2;
 
   // At any time a queue is due, or is being counted, read or stored.
   struct Source {
@@ -78,12 +83,19 @@ class QueueFetcher final : public BridgeTask, private SessionListener {
     bool is_missing = false;
     std::string reason{};
     std::size_t batch_size = 8;
+    // RabbitMQ ends a session of AMQP 1.0 at a message that it cannot convert, and counts that as a
+    // failed delivery of the whole batch. So the messages of that batch are then looked at singly.
     unsigned failed_views = 0;
+    std::size_t single_views = 0, plain_batch_size = 1;
+    bool feeds_others = false, expires_messages = false;
     std::vector<Fetched> batch{};
     std::uint64_t epoch = 0;  // Of the batch.
     // RabbitMQ counts each delivery, so a full queue gets no new batch until it is shorter.
     std::uint64_t length_here = 0;
     bool is_full = false;
+
+    // A retry has to expire where its consumer is.
+    bool delays() const { return feeds_others && expires_messages; }
   };
 
   void on_delivery(DeliveryTag /*tag*/, bool /*redelivered*/, MessageRef /*message*/) override {}
@@ -139,6 +151,9 @@ class QueueFetcher final : public BridgeTask, private SessionListener {
     if (queue.ready == 0 || queue.consumers != 0) return visit_after(queue, idle_pause());
     target_.count(queue.name, [this, &queue](const Asked& asked) {
       if (!asked.obstacle.empty()) return visit_after(queue, idle_pause(), asked.obstacle);
+      queue.feeds_others = asked.feeds_others;
+      queue.expires_messages |= asked.has_time_to_live;
+      if (queue.delays()) return visit_after(queue, idle_pause());
       const std::uint64_t length = asked.answer.messages;
       const bool is_shorter = length < std::exchange(queue.length_here, length) || length == 0;
       if (queue.is_full && !is_shorter) return visit_after(queue, idle_pause(), Stored::kFull);
@@ -151,22 +166,40 @@ class QueueFetcher final : public BridgeTask, private SessionListener {
     Source& queue = *(reading_ = readable_.front());
     readable_.pop_front();
     context_.wake();
-    if (queue.failed_views < kTriesWithSections)
-      return reader_.begin(
-          queue.name, queue.way,
-          static_cast<std::uint16_t>(std::min<std::uint64_t>(queue.batch_size, queue.ready)));
+    const bool is_plain = queue.failed_views == kTriesWithSections;
+    const std::size_t wanted = is_plain                  ? queue.plain_batch_size
+                               : queue.single_views != 0 ? 1
+                                                         : queue.batch_size;
+    const auto size = static_cast<std::uint16_t>(std::min<std::uint64_t>(wanted, queue.ready));
+    reader_.begin(queue.name, is_plain ? Way::kConsume : queue.way, size);
+    if (!is_plain) return;
     log::warning(log::Category::kShovel,
-                 "move of the queue '{}' in vhost '{}': a message cannot be read over AMQP 1.0, "
-                 "and comes as one of 0-9-1",
-                 queue.name, plan_.vhost);
-    reader_.begin(queue.name, Way::kConsume, 1);
+                 "move of the queue '{}' in vhost '{}': RabbitMQ cannot show the next message over "
+                 "AMQP 1.0, so {} come as messages of 0-9-1",
+                 queue.name, plan_.vhost, size);
+  }
+
+  static void note_views(Source& queue, const BatchReader::Result& batch) {
+    if (batch.lacks_views) {
+      if (queue.single_views == 0) queue.single_views = queue.batch_size;
+      ++queue.failed_views;
+    }
+    if (batch.messages.empty()) return;
+    const bool was_plain = std::exchange(queue.failed_views, 0) == kTriesWithSections;
+    queue.plain_batch_size = was_plain ? std::min(4 * queue.plain_batch_size, kLargestBatch) : 1;
+    queue.single_views -= std::min(queue.single_views, batch.messages.size());
   }
 
   void take(Source& queue, BatchReader::Result batch) {
-    queue.failed_views = batch.lacks_views ? queue.failed_views + 1 : 0;
+    note_views(queue, batch);
+    queue.expires_messages |= std::ranges::any_of(
+        batch.messages, [](const Fetched& each) { return has_expiration(*each.message); });
+    if (queue.delays()) {
+      for (const Fetched& each : std::exchange(batch.messages, {})) reader_.give_back(each.tag);
+    }
     if (batch.messages.empty()) {
       queue.batch_size = 1;
-      return visit_after(queue, batch.error.empty() ? 0s : 5s, batch.error);
+      return visit_after(queue, batch.error.empty() || batch.lacks_views ? 0s : 5s, batch.error);
     }
     std::size_t largest = 1;
     for (const Fetched& each : batch.messages) largest = std::max(largest, each.message->size());
@@ -224,6 +257,8 @@ class QueueFetcher final : public BridgeTask, private SessionListener {
   BridgeEnd counter_{end_at(plan_.move->amqp_uris, plan_.vhost, context_), *this};
   BatchReader reader_{context_, plan_};
   TargetVhost target_{context_, plan_.vhost};
+  Clock::time_point renew_at_;
+  std::int64_t renewals_ = 0;
   std::optional<Clock::time_point> deadline_;
   bool is_closing_ = false, has_ended_ = false;
 };

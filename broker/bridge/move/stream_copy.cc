@@ -50,9 +50,13 @@ class StreamCopy final : public BridgeTask, private SessionListener {
 
   void on_delivery(DeliveryTag tag, bool /*redelivered*/, MessageRef chunk) override {
     probed_at_ = complete_at_ = std::nullopt;
-    needs_chunk_ = false;
     if (deadline_) return;
+    if (needs_chunk_ && has_later_messages(chunk->body(), part_.next, newest_time_))
+      return source_.session()->fail(
+          "the stream on RabbitMQ has been replaced; delete its copy and start the move again");
+    needs_chunk_ = false;
     if (!add_chunk(chunk->body(), part_)) return source_.session()->fail("a chunk is damaged");
+    if (!part_.entries.empty()) newest_time_ = std::max(newest_time_, part_.entries.back().time);
     if (part_.from != part_.next) part_bytes_ += chunk->size();
     source_.session()->acknowledge(tag, false);
   }
@@ -70,6 +74,7 @@ class StreamCopy final : public BridgeTask, private SessionListener {
     complete_at_ = std::exchange(probed_at_, now);
     if (complete_at_) note_success();
     session->probe();
+    store();  // The copy may have been deleted.
   }
 
   void store() {
@@ -79,15 +84,18 @@ class StreamCopy final : public BridgeTask, private SessionListener {
     target_.copy(plan_.name, std::exchange(part_, {next, next}), [this, next](const Asked& asked) {
       is_storing_ = false;
       const auto copied = asked.answer.stream ? asked.answer.stream->value : std::nullopt;
-      if (knows_place_ && copied == next) return note_success();
+      if (knows_place_ && copied == next) return needs_chunk_ ? void() : note_success();
       if (source_.session()) source_.session()->fail("the copy begins again");
       knows_place_ = copied.has_value();
+      newest_time_ = copied ? asked.answer.stream->time : 0;
+      probed_at_ = complete_at_ = std::nullopt;
       part_ = {copied.value_or(0), copied.value_or(0)};
       part_bytes_ = 0;
       if (copied) return;
       retry_at_ = Clock::now() + kPause;
       const bool has_diverged = asked.answer.status == QueueStatus::kNotEmpty;
-      note_failure(has_diverged ? "the stream on Coney has other messages at these offsets"
+      note_failure(has_diverged ? "the stream on Coney has other messages at these offsets; let "
+                                  "its consumers finish on RabbitMQ, and delete it there"
                                 : asked.obstacle);
     });
   }
@@ -108,6 +116,7 @@ class StreamCopy final : public BridgeTask, private SessionListener {
                     *this};
   TargetVhost target_{context_, plan_.vhost};
   CopyEntries part_;  // It follows the part that is being stored.
+  std::uint64_t newest_time_ = 0;
   std::size_t part_bytes_ = 0;
   bool knows_place_ = false, is_storing_ = false, needs_chunk_ = false, has_ended_ = false;
   Clock::time_point retry_at_;

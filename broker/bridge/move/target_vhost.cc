@@ -71,7 +71,7 @@ void TargetVhost::store(const std::string& queue, std::vector<MessageRef> messag
     if (!obstacle.empty()) return back({{.gone = !target}, obstacle});
     for (MessageRef& message : messages)
       message = with_known_deaths(std::move(message), *shard->catalog().find_vhost(vhost));
-    const bool may_be_full = target->settings->overflow != Overflow::kDropHead;
+    const bool may_be_full = target->settings->max_length || target->settings->max_length_bytes;
     const auto answered = [back, may_be_full,
                            count = messages.size()](const PublishAnswer& answer) {
       if (answer.taken == count) return back({answer});
@@ -90,6 +90,22 @@ void TargetVhost::copy(const std::string& stream, CopyEntries part,
   ask(stream, std::make_shared<QueueCall>(StreamCall{std::move(part)}), then);
 }
 
+void TargetVhost::renew(const std::shared_ptr<const MoveOrder>& order, std::int64_t second) {
+  Shard* const shard = shard_for(name_);
+  shard->deliver_task([shard, order, second, vhost = name_] {
+    constexpr std::int64_t kRenewalsPerExpiry = 10;
+    for (const auto& [name, moved] : order->vhosts.at(vhost)) {
+      const CatalogQueue* target = find_target(*shard, vhost, name);
+      if (!target || !target->settings->expires || !target->id.valid() ||
+          !shard->exists(target->id.shard))
+        continue;
+      if (second % (*target->settings->expires / 1000 / kRenewalsPerExpiry + 1) != 0) continue;
+      shard->post(target->id.shard,
+                  QueueCallMail{target->id, {.then = [](const QueueAnswer&) {}}, CountCall{}});
+    }
+  });
+}
+
 void TargetVhost::ask(const std::string& name, const std::shared_ptr<QueueCall>& call,
                       const std::function<void(const Asked&)>& then) {
   Shard* const shard = shard_for(name);
@@ -99,9 +115,15 @@ void TargetVhost::ask(const std::string& name, const std::shared_ptr<QueueCall>&
     if (!obstacle.empty()) return back({.obstacle = obstacle});
     if (std::holds_alternative<StreamCall>(*call) && target->settings->type != QueueType::kStream)
       return back({.obstacle = "the queue is no stream on Coney"});
-    const auto answered = [back](const QueueAnswer& answer) {
-      back({answer, answer.status == QueueStatus::kOk ? "" : kUnavailable});
-    };
+    const bool feeds_others =
+        target->settings->dead_letter_exchange &&
+        shard->catalog().global_parameters().contains(std::string(kClientsParameter));
+    const auto answered =
+        [back, feeds_others,
+         is_timed = target->settings->message_ttl.has_value()](const QueueAnswer& answer) {
+          back({answer, answer.status == QueueStatus::kOk ? "" : kUnavailable,
+                feeds_others && answer.consumers == 0, is_timed});
+        };
     shard->post(target->id.shard, QueueCallMail{target->id, {.then = answered}, std::move(*call)});
   });
 }

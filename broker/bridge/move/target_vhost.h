@@ -3,6 +3,7 @@
 // callback comes in a later turn and wakes the task, unless this object is gone by then.
 
 #include "broker/bridge/bridge_task.h"
+#include "broker/bridge/move/move_order.h"
 #include "broker/queue/interfaces/lifetime.h"
 #include "broker/shard/mail.h"
 
@@ -19,6 +20,9 @@ struct Stored {
 struct Asked {
   QueueAnswer answer{};
   std::string_view obstacle{};
+  // Its dead letters may be meant for consumers that are still on RabbitMQ.
+  bool feeds_others = false;
+  bool has_time_to_live = false;
 };
 
 class TargetVhost {
@@ -33,6 +37,9 @@ class TargetVhost {
   void count(const std::string& queue, const std::function<void(const Asked&)>& then);
   void copy(const std::string& stream, CopyEntries part,
             const std::function<void(const Asked&)>& then);
+
+  // Keeps the queues of the order from expiring. `second` counts the calls.
+  void renew(const std::shared_ptr<const MoveOrder>& order, std::int64_t second);
 
  private:
   template <typename Answer>

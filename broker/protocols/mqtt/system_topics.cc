@@ -55,6 +55,7 @@ SystemTopics::Values SystemTopics::values(std::uint64_t sessions, std::uint64_t 
   put("clients/connected", connected);
   put("clients/active", connected);
   put("clients/total", sessions);
+  put("clients/disconnected", sessions - std::min(sessions, connected));
   put("retained messages/count", retained);
   for (std::size_t n = 0; n != MqttTraffic::kTopics.size(); ++n)
     put(MqttTraffic::kTopics[n], session_.service().traffic()[n]);

@@ -142,6 +142,13 @@ bool QueueCore::is_full_for(std::size_t body_bytes) const {
   return left == count || limit_.is_full_for({left, bytes / count * left}, body_bytes);
 }
 
+bool QueueCore::would_drop_for(std::size_t body_bytes) const {
+  if (!limit_.drops_head()) return false;
+  const std::uint64_t count = ready_count() + limit_.under_way().count + 1;
+  return limit_.is_exceeded_by(count, ready_bytes() + limit_.under_way().bytes + body_bytes) &&
+         (count > 1 || beyond_credit(1) != 0);
+}
+
 // Of so many messages, a queue without replicas would already have delivered those that its
 // consumers have room for. Returns the number of the others.
 std::uint64_t QueueCore::beyond_credit(std::uint64_t count) const {

@@ -99,6 +99,8 @@ class QueueCore final : private LaneOwner {
   bool refuses(std::size_t body_bytes) const {
     return limit_.refuses_publishes() && is_full_for(body_bytes);
   }
+  // Whether such a body would make the queue drop a message from its head.
+  bool would_drop_for(std::size_t body_bytes) const;
   // A tracked message is one that the disk has as well: see MessageLane::departures(). `facts`:
   // what it brings along from another queue; its time is set here.
   QueuePosition publish(MessageRef message, bool tracked = false, MessageFacts facts = {});

@@ -38,7 +38,8 @@ PublishOutcome MessageQueue::publish(MessageRef message, const PublishId& id, Bo
     return relay_->publish(*message, id, facts.is_transferred);
   if (core_.is_timed() || core_.has_ttl(*message)) [[unlikely]]
     set_time();
-  if (core_.refuses(message->body().size())) [[unlikely]] {
+  if (core_.refuses(message->body().size()) ||
+      (facts.is_transferred && core_.would_drop_for(message->body().size()))) [[unlikely]] {
     if (host_.tap()) tap_refused(*this, message);
     if (!facts.is_transferred) core_.refuse(std::move(message));
     changed();

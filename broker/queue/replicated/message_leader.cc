@@ -30,7 +30,8 @@ MessageLeader::Judgement MessageLeader::judge(const PublishRequest& publish) {
   if (!queue_.core().leads())
     unserved_since_ = std::min(unserved_since_, queue_.host().wall_time());
   if (queue_.relays() || queue_.core().has_ttl(*message)) queue_.set_time();
-  if (queue_.core().refuses(message->body().size())) {
+  if (queue_.core().refuses(message->body().size()) ||
+      (publish.facts.is_transferred && queue_.core().would_drop_for(message->body().size()))) {
     if (queue_.host().tap()) tap_refused(queue_, message);
     if (!publish.facts.is_transferred) queue_.core().refuse(std::move(message));
     queue_.changed();

@@ -12,17 +12,20 @@ namespace {
 
 // The first mark is logged before the messages of a part, and the second one after all of it.
 constexpr std::string_view kBegunMark = "amq.copy.begun", kCopiedMark = "amq.copy.complete";
+// The newest arrival among the copied messages.
+constexpr std::string_view kTimeMark = "amq.copy.time";
 // Filling a wider gap would keep the shard for too long.
 constexpr QueuePosition kWidestGap = QueuePosition{1} << 32;
 
-QueueAnswer copied_up_to(QueuePosition end) {
-  return {.stream = std::make_shared<const StreamAnswer>(StreamAnswer{.value = end})};
+QueueAnswer copied_up_to(QueuePosition end, std::uint64_t time = 0) {
+  return {.stream = std::make_shared<const StreamAnswer>(StreamAnswer{.time = time, .value = end})};
 }
 
 }  // namespace
 
 bool StreamImporter::is_mark(const TrackedValue& publisher) {
-  return publisher.name == kBegunMark || publisher.name == kCopiedMark;
+  return publisher.name == kBegunMark || publisher.name == kCopiedMark ||
+         publisher.name == kTimeMark;
 }
 
 QueuePosition StreamImporter::copied_end() const {
@@ -51,7 +54,8 @@ std::optional<QueueAnswer> StreamImporter::take(const CopyEntries& part, QueueCa
   if (is_busy_) return QueueAnswer{.status = QueueStatus::kInUse};
   const QueuePosition copied = copied_end();
   if (part.from == part.next || copied < part.from || copied > part.next)
-    return copied_up_to(copied);
+    return copied_up_to(
+        copied, stream_.core().tracking().find(Tracked::kPublishingId, kTimeMark).value_or(0));
   if (meets_own_messages(part)) return QueueAnswer{.status = QueueStatus::kNotEmpty};
   is_busy_ = true;
   if (stream_.storage()) stream_.journal().use_stream_formats();
@@ -100,6 +104,9 @@ void StreamImporter::track(const TrackOperation& operation) {
 void StreamImporter::complete(const CopyEntries& part, const QueueCaller& caller) {
   for (const auto& [name, offset] : part.offsets) track({Tracked::kOffset, name, offset});
   for (const auto& [name, id] : part.publishers) track({Tracked::kPublishingId, name, id});
+  if (!part.entries.empty())
+    track({Tracked::kPublishingId, kTimeMark,
+           std::ranges::max_element(part.entries, {}, &StreamMessage::time)->time});
   const auto answer = [&host = stream_.host(), id = stream_.id(), caller,
                        next = part.next](bool is_durable) {
     host.answer(caller, id,

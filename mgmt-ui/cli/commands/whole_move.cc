@@ -52,6 +52,7 @@ std::string comparison_text(const Row& comparison) {
                         each["at_start"].number(), each["at_rabbitmq"].number(),
                         each["at_coney"].number(), shown(each["state"]), shown(each["reason"]));
   }
+  for (const Row& difference : comparison["differences"].items()) text += "\n" + shown(difference);
   text += comparison["can_switch_off"].is(true) ? "\nEverything has arrived."
                                                 : "\nRabbitMQ cannot be switched off yet.";
   for (const Row& obstacle : comparison["obstacles"].items()) text += "\n  " + shown(obstacle);

@@ -42,7 +42,7 @@ bool is_named_for_errors(std::string_view name) {
 
 bool is_named_for_failures(std::string_view name) {
   return is_named_for_errors(name) || has_word(name, {"fail", "fails"}) ||
-         has_part(name, {"dlx", "failed", "failure", "parking", "expired"});
+         has_part(name, {"dlx", "failed", "failure", "parking"});
 }
 
 bool is_named_for_waiting(std::string_view name) {

@@ -13,12 +13,6 @@ bool is_bound_for_errors(const CatalogQueue& queue) {
   });
 }
 
-// Otherwise the queues behind a delay are taken for work queues.
-bool expires_into_failure(const CatalogQueue& queue) {
-  return !is_named_for_waiting(queue.record->name) &&
-         is_named_for_failures(queue.settings->dead_letter_exchange.value_or(""));
-}
-
 bool may_delay(const CatalogQueue& queue) {
   return queue.settings->message_ttl || is_named_for_waiting(queue.record->name);
 }
@@ -27,13 +21,41 @@ bool may_delay(const CatalogQueue& queue) {
 
 QueueRoles::QueueRoles(Services& services, const Catalog& catalog, const Vhost& vhost)
     : services_(services), catalog_(catalog), vhost_(vhost) {
-  std::set<std::pair<const Queues*, bool>> routes;
+  std::set<const Queues*> routes;
   for (const auto& [name, queue] : vhost.queues) {
-    if (passes_on(*queue) && (!may_delay(*queue) || expires_into_failure(*queue)))
-      routes.emplace(&targets_of(*queue), may_delay(*queue));
+    if (!passes_on(*queue)) continue;
+    const Queues& targets = targets_of(*queue);
+    if (may_delay(*queue)) {
+      delaying_[&targets].insert(&*queue);
+    } else if (routes.insert(&targets).second) {
+      after_failure_.insert(targets.begin(), targets.end());
+    }
   }
-  for (const auto& [targets, delays] : routes)
-    (delays ? after_expiry_ : after_failure_).insert(targets->begin(), targets->end());
+  for (const auto& [targets, sources] : delaying_) {
+    for (const CatalogQueue* target : *targets) after_delay_[target].push_back(targets);
+  }
+}
+
+// A queue with a time to live is taken for a delay, unless something shows that it is a work queue.
+// Only a policy for all queues gives a target the dead letter exchange that feeds it.
+bool QueueRoles::fails_into(const CatalogQueue& source, const CatalogQueue& target) const {
+  if (is_named_for_waiting(source.record->name)) return false;
+  const auto& exchange = source.settings->dead_letter_exchange;
+  const QueueStats* stats = services_.statistics().tables().find(source.id);
+  return target.settings->dead_letter_exchange == exchange ||
+         is_named_for_failures(exchange.value_or("")) ||
+         is_named_for_failures(target.record->name) ||
+         (stats && (stats->gauges.consumers != 0 ||
+                    stats->dead_letters[static_cast<std::size_t>(DeathReason::kRejected)] != 0));
+}
+
+bool QueueRoles::may_hold_failures(const CatalogQueue& queue) const {
+  const auto routes = after_delay_.find(&queue);
+  if (routes == after_delay_.end()) return is_named_for_failures(queue.record->name);
+  const auto fails = [&](const CatalogQueue* source) { return fails_into(*source, queue); };
+  return std::ranges::any_of(routes->second, [&](const Queues* targets) {
+    return std::ranges::any_of(delaying_.at(targets), fails);
+  });
 }
 
 QueueRole QueueRoles::role_of(const CatalogQueue& queue) {
@@ -41,8 +63,7 @@ QueueRole QueueRoles::role_of(const CatalogQueue& queue) {
   if (!is_last && may_delay(queue)) return QueueRole::kRetry;
   if (is_last && after_failure_.contains(&queue)) return QueueRole::kDeadLetters;
   if (is_named_for_errors(queue.record->name)) return QueueRole::kDeadLetters;
-  if (is_last && (after_expiry_.contains(&queue) || is_bound_for_errors(queue) ||
-                  is_named_for_failures(queue.record->name)))
+  if (is_last && (may_hold_failures(queue) || is_bound_for_errors(queue)))
     return QueueRole::kDeadLettersUnlessConsumed;
   return QueueRole::kWork;
 }

@@ -1,6 +1,7 @@
 #pragma once
 // What the definitions of a vhost say about the part of each queue in the handling of failures. No
-// message is read, so all nodes agree, also after a restart. Used by the management's thread.
+// message is read. Where they leave a doubt, the statistics decide. Used by the management's
+// thread.
 
 #include <map>
 #include <set>
@@ -26,12 +27,17 @@ class QueueRoles {
   const Queues& targets_of(const CatalogQueue& source);
   void add_bound_queues(const Exchange& first, Queues& queues) const;
   bool passes_on(const CatalogQueue& queue);
+  bool fails_into(const CatalogQueue& source, const CatalogQueue& target) const;
+  bool may_hold_failures(const CatalogQueue& queue) const;
 
   Services& services_;
   const Catalog& catalog_;
   const Vhost& vhost_;
   std::map<Route, Queues> targets_;
-  Queues after_failure_, after_expiry_;
+  Queues after_failure_;
+  // The queues that may delay, by their targets, and these sets of targets for each queue in them.
+  std::map<const Queues*, Queues> delaying_;
+  std::map<const CatalogQueue*, std::vector<const Queues*>> after_delay_;
 };
 
 }  // namespace coney::management::findings

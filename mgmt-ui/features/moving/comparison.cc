@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "mgmt-ui/base/body/row.h"
 
@@ -48,9 +49,10 @@ class QueueJudge {
     if (!queue.reason.empty()) return queue;
     const bool is_done = is_stream ? task["complete_ms"].exists()
                                    : task.exists() && !open.exists() && queue.at_rabbitmq == 0;
-    queue.state = is_done                           ? State::kDone
-                  : open["consumers"].number() != 0 ? State::kHasConsumers
-                                                    : State::kMoving;
+    queue.state = is_done ? State::kDone
+                  : open["consumers"].number() != 0 || open["delays"].is(true)
+                      ? State::kHasConsumers
+                      : State::kMoving;
     queue.is_current = task["complete_ms"].number(age_) < age_;
     return queue;
   }
@@ -61,13 +63,17 @@ class QueueJudge {
   std::map<std::pair<std::string, std::string>, Row> tasks_, open_;
 };
 
-std::vector<std::string> obstacles_beside_queues(const Remote& remote) {
-  std::vector<std::string> obstacles;
+std::vector<Row> clients_of(const Remote& remote) {
   std::vector<Row> clients = Row(remote.connections).items();
   std::erase_if(clients, [](const Row& each) {
     return each["client_properties"]["connection_name"].text() == moving::kConnectionName;
   });
-  if (!clients.empty()) {
+  return clients;
+}
+
+std::vector<std::string> obstacles_beside_queues(const Remote& remote) {
+  std::vector<std::string> obstacles;
+  if (const std::vector<Row> clients = clients_of(remote); !clients.empty()) {
     obstacles.push_back(fmt::format(
         "Connections to RabbitMQ are still open: {}, such as {} of the user {}.", clients.size(),
         clients.front()["name"].text(), clients.front()["user"].text()));
@@ -87,13 +93,28 @@ std::vector<std::string> obstacles_beside_queues(const Remote& remote) {
 
 }  // namespace
 
-Comparison compare(const moving::MoveOrder& order, const Remote& remote,
+bool has_clients(const Remote& remote) {
+  return !clients_of(remote).empty();
+}
+
+Comparison compare(const moving::MoveOrder& order, const Remote& remote, const Catalog& own,
                    const boost::json::value& tasks, std::chrono::milliseconds age) {
   if (!remote.error.empty()) return {{}, {remote.error + "."}};
   Comparison result{{}, obstacles_beside_queues(remote)};
   QueueJudge judge(order, Row(tasks), age);
   for (const Row& listed : Row(remote.queues).items()) {
     if (!listed["exclusive"].is(true)) result.queues.push_back(judge.judge(listed));
+  }
+  std::set<std::pair<std::string, std::string>> written;
+  for (const Row& each : Row(remote.stream_publishers).items())
+    written.emplace(each["queue"]["vhost"].text(), each["queue"]["name"].text());
+  for (ComparedQueue& queue : result.queues) {
+    queue.has_stream_publishers = written.contains({queue.vhost, queue.name});
+    const Vhost* vhost = own.find_vhost(queue.vhost);
+    if (queue.state != State::kDone || (vhost && vhost->find_queue(queue.name))) continue;
+    queue.state = State::kBlocked;
+    queue.reason =
+        "the queue does not exist on Coney; start the move again, or delete it on RabbitMQ";
   }
   const auto open = std::ssize(result.queues) -
                     std::ranges::count(result.queues, State::kDone, &ComparedQueue::state);

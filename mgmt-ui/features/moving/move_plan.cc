@@ -13,6 +13,7 @@
 #include "broker/topology/own_parameters.h"
 #include "mgmt-ui/base/body/row.h"
 #include "mgmt-ui/features/moving/addresses.h"
+#include "mgmt-ui/features/moving/comparison.h"
 
 namespace coney::management::moving_in {
 namespace {
@@ -40,6 +41,9 @@ constexpr std::pair<std::string_view, std::string_view> kNotes[] = {
     {"temporary_queues", "These queues end with their clients, and are not moved."},
     {"consumers",
      "These queues have consumers on RabbitMQ. Their messages come when those have left."},
+    {"retries",
+     "Messages that will expire into another queue stay on RabbitMQ while it has clients, unless "
+     "their queue has consumers on Coney."},
     {"sections",
      "Messages of AMQP 1.0 in these queues arrive as RabbitMQ converts them for AMQP 0-9-1."},
     {"streams",
@@ -56,7 +60,8 @@ constexpr std::pair<std::string_view, std::string_view> kNotes[] = {
     {"permissions", "The user's permissions on RabbitMQ may not cover all queues of these vhosts."},
     {"replaced", "RabbitMQ's definitions replace these on Coney, including passwords."},
     {"conflicts", "These differ on Coney, and stay as they are."},
-    {"guest", "RabbitMQ has no user guest, but Coney keeps its own until you delete it."},
+    {"own_users",
+     "RabbitMQ does not have these users, but Coney keeps them until you delete them."},
     {"left_out", "These definitions are left out or have no effect."},
 };
 
@@ -84,6 +89,7 @@ class Planner {
   void run(const Config& config, ImportWarnings warnings) {
     note("configuration");
     note("time_to_live");
+    if (has_clients(remote_)) note("retries");
     look_at_nodes(config);
     look_at_exchanges();
     leave_out_temporary_queues();
@@ -95,6 +101,9 @@ class Planner {
     for (const std::string& warning : warnings) note("left_out", warning);
     defer_bridges();
     plan_.definitions.global_parameters.push_back(plan_.order.record());
+    if (has_clients(remote_))
+      plan_.definitions.global_parameters.push_back(
+          {std::string(moving::kClientsParameter), "true"});
   }
 
  private:
@@ -155,13 +164,19 @@ class Planner {
   }
 
   // A look over AMQP 1.0 returns the message. Before RabbitMQ 4.3, that counts towards the delivery
-  // limit of a quorum queue, and since then it can delay the message.
+  // limit of a quorum queue, and since then it can delay the message. A look that fails always
+  // counts.
   Way way_of(const QueueRecord& queue, const Row& row) {
     if (queue.type == "stream") return Way::kStream;
     const bool delays = queue.arguments.find("x-delayed-retry-type") ||
                         row["effective_policy_definition"]["delayed-retry-type"].exists();
-    const bool may_look =
-        !queue.auto_delete && (queue.type != "quorum" || (release_ >= 403 && !delays));
+    const auto is_low = [](double limit) { return limit >= 0 && limit < 10; };
+    const amqp::Value* limit = queue.arguments.find("x-delivery-limit");
+    const bool has_low_limit =
+        (limit && is_low(static_cast<double>(limit->as_integer().value_or(-1)))) ||
+        is_low(row["effective_policy_definition"]["delivery-limit"].number(-1));
+    const bool may_look = !queue.auto_delete && (queue.type != "quorum" ||
+                                                 (release_ >= 403 && !delays && !has_low_limit));
     if (release_ >= 400 && may_look) return Way::kWithSections;
     if (release_ >= 400) note("sections", label(queue.name, queue.vhost));
     return queue.auto_delete ? Way::kGet : Way::kConsume;
@@ -211,15 +226,23 @@ class Planner {
 
   void compare_definitions() {
     for (const Difference& each : diff(own_, plan_.definitions)) {
+      if (each.kind == DifferenceKind::kAdd && !each.what.ends_with("parameter") &&
+          each.what != "permission")
+        plan_.differences.push_back(
+            fmt::format("Only RabbitMQ has the {} {}.", each.what,
+                        each.vhost.empty() ? each.name : label(each.name, each.vhost)));
       if (each.kind == DifferenceKind::kAdd || each.name == kClusterIdParameter) continue;
       note(each.kind == DifferenceKind::kChange ? "replaced" : "conflicts",
            fmt::format("{} {}", each.what,
                        each.vhost.empty() ? each.name : label(each.name, each.vhost)));
     }
-    const auto has_guest = [](const Definitions& all) {
-      return std::ranges::count(all.users, std::string("guest"), &UserRecord::name) != 0;
-    };
-    if (has_guest(own_) && !has_guest(plan_.definitions)) note("guest");
+    std::set<std::string_view> users;
+    for (const UserRecord& user : plan_.definitions.users) users.insert(user.name);
+    for (const UserRecord& user : own_.users) {
+      if (users.contains(user.name)) continue;
+      note("own_users", user.name);
+      plan_.differences.push_back(fmt::format("Only Coney has the user {}.", user.name));
+    }
   }
 
   // They would otherwise run on both brokers.

@@ -20,6 +20,8 @@ struct MovePlan {
   std::vector<PermissionRecord> grants{};    // The user needs these on RabbitMQ.
   std::map<std::string_view, Note> notes{};  // By kind.
 
+  std::vector<std::string> differences{};  // What only RabbitMQ has, and users that only Coney has.
+
   boost::json::object summary() const;
 };
 

@@ -103,18 +103,23 @@ void follow_plan(Call& call, const std::shared_ptr<const MovePlan>& plan, bool i
       });
 }
 
-void make_plan(Call& call, const MoveOrder& order, bool is_dry, const Respond& respond,
+using ThenPlanned = std::function<void(const std::shared_ptr<const MovePlan>&)>;
+
+void make_plan(Call& call, const MoveOrder& order, const ThenPlanned& then,
                const RemotePtr& remote) {
-  if (!remote->error.empty()) return respond(bad_request(json::string(remote->error)));
+  const auto plan = std::make_shared<MovePlan>(MovePlan{remote->error});
+  if (!remote->error.empty()) return then(plan);
+  plan->refusal = "Coney lacks the memory for the definitions";
   call.snapshots.take([=, &call](const Snapshot& own) {
-    if (!own) return respond(out_of_memory());
-    const auto plan = std::make_shared<MovePlan>();
+    if (!own) return then(plan);
     call.services.calculate(
         [=, &config = call.config()] { *plan = plan_move(*remote, order, copy_of(*own), config); },
-        [=, &call](bool is_done) {
-          is_done ? follow_plan(call, plan, is_dry, respond) : respond(out_of_memory());
-        });
+        [=](bool /*is_done*/) { then(plan); });
   });
+}
+
+void read_and_plan(Call& call, const MoveOrder& order, const ThenPlanned& then) {
+  rabbit(call).read_for_plan(order, std::bind_front(make_plan, std::ref(call), order, then));
 }
 
 Reply start(Call& call) {
@@ -134,8 +139,8 @@ Reply start(Call& call) {
     order.deferred = running->deferred;
   }
   return Later([&call, order, is_dry](const Respond& respond) {
-    rabbit(call).read_for_plan(order,
-                               std::bind_front(make_plan, std::ref(call), order, is_dry, respond));
+    read_and_plan(call, order,
+                  [=, &call](const auto& plan) { follow_plan(call, plan, is_dry, respond); });
   });
 }
 
@@ -165,7 +170,30 @@ struct Comparing {
 
   void start() const {
     rabbit(call).read_for_comparison(
-        *order, [self = *this](const RemotePtr& remote) { self.ask_tasks(remote, Clock::now()); });
+        *order, [self = *this](const RemotePtr& remote) { self.note_clients(remote); });
+  }
+
+  // The tasks do not know RabbitMQ's clients.
+  void note_clients(const RemotePtr& remote) const {
+    const std::string name(moving::kClientsParameter);
+    const auto& parameters = call.catalog().global_parameters();
+    const bool is_noted = parameters.contains(name);
+    if (!remote->error.empty() || is_noted == has_clients(*remote) ||
+        !parameters.contains(std::string(kMoveParameter)))
+      return ask_tasks(remote, Clock::now());
+    submit_logged(
+        call,
+        is_noted ? TopologyCommand(DeleteGlobalParameter{name})
+                 : PutGlobalParameter{{name, "true"}},
+        [self = *this, remote](const TopologyAnswer&) { self.ask_tasks(remote, Clock::now()); });
+  }
+
+  void add_differences(const Comparison& result) const {
+    if (!result.obstacles.empty() || narrow) return then(result);
+    read_and_plan(call, *order, [self = *this, whole = result](const auto& plan) mutable {
+      whole.differences = plan->refusal.empty() ? plan->differences : std::vector{plan->refusal};
+      self.then(whole);
+    });
   }
 
   void ask_tasks(const RemotePtr& remote, Clock::time_point answered_at) const {
@@ -173,7 +201,8 @@ struct Comparing {
     const auto age = std::chrono::floor<std::chrono::milliseconds>(Clock::now() - answered_at);
     call.get_other(call, "/api/coney/move/tasks", [=, self = *this](const Answer& tasks) {
       boost::system::error_code ignored;
-      Comparison result = compare(*self.order, *remote, json::parse(tasks.body, ignored), age);
+      Comparison result =
+          compare(*self.order, *remote, self.call.catalog(), json::parse(tasks.body, ignored), age);
       if (self.narrow) self.narrow(result);
       if (result.obstacles.empty() &&
           !std::ranges::all_of(result.queues, &ComparedQueue::is_current)) {
@@ -181,7 +210,7 @@ struct Comparing {
           return self.call.services.run_after(250ms, [=] { self.ask_tasks(remote, answered_at); });
         result.obstacles.emplace_back("Not all queues have been counted again in time.");
       }
-      self.then(result);
+      self.add_differences(result);
     });
   }
 };
@@ -210,11 +239,12 @@ json::object row_of(const Call& call, const ComparedQueue& queue) {
 Answer answer_of(const Call& call, const MoveOrder& order, const Comparison& result) {
   json::array rows;
   for (const ComparedQueue& queue : result.queues) rows.push_back(row_of(call, queue));
-  return json_answer(
-      json::object{{"url", shown_url(order)},
-                   {"can_switch_off", result.obstacles.empty()},
-                   {"obstacles", json::array(result.obstacles.begin(), result.obstacles.end())},
-                   {"queues", std::move(rows)}});
+  return json_answer(json::object{
+      {"url", shown_url(order)},
+      {"can_switch_off", result.obstacles.empty()},
+      {"obstacles", json::array(result.obstacles.begin(), result.obstacles.end())},
+      {"differences", json::array(result.differences.begin(), result.differences.end())},
+      {"queues", std::move(rows)}});
 }
 
 Reply show(Call& call) {
@@ -241,7 +271,13 @@ Reply end_if_safe(Call& call, const OrderPtr& order, bool is_forced,
         return respond(conflict(fmt::format("{}", fmt::join(result.obstacles, " "))));
       carry_out_all(call, commands, answer_of(call, *order, result), respond);
     };
-    Comparing{call, order, decide, narrow}.start();
+    // RabbitMQ lists a new client only after its statistics interval.
+    const auto confirm = [=, &call](const Comparison& first) {
+      if (is_forced || !first.obstacles.empty()) return decide(first);
+      call.services.run_after(std::chrono::seconds(5),
+                              [=, &call] { Comparing{call, order, decide, narrow}.start(); });
+    };
+    Comparing{call, order, confirm, narrow}.start();
   });
 }
 
@@ -264,7 +300,10 @@ Reply finish(Call& call) {
   for (const auto& [name, parameter] : call.catalog().global_parameters()) {
     if (name.starts_with(kCopiedStreamPrefix)) commands.emplace_back(DeleteGlobalParameter{name});
   }
+  // A comparison may set or delete this parameter meanwhile.
+  commands.emplace_back(PutGlobalParameter{{std::string(moving::kClientsParameter), "true"}});
   commands.emplace_back(DeleteGlobalParameter{std::string(kMoveParameter)});
+  commands.emplace_back(DeleteGlobalParameter{std::string(moving::kClientsParameter)});
   return end_if_safe(call, order, is_forced || cancels, std::move(commands));
 }
 
@@ -285,6 +324,8 @@ Reply open_stream(Call& call) {
     result.obstacles.clear();
     if (result.queues.empty() || result.queues.front().state != ComparedQueue::State::kDone)
       result.obstacles.emplace_back("The copy of the stream is not complete.");
+    if (std::ranges::any_of(result.queues, &ComparedQueue::has_stream_publishers))
+      result.obstacles.emplace_back("The stream still has publishers on RabbitMQ.");
   };
   std::deque<TopologyCommand> commands;
   commands.emplace_back(DeleteGlobalParameter{copied_stream_parameter(vhost, name)});

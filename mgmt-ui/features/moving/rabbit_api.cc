@@ -10,6 +10,9 @@ namespace coney::management::moving_in {
 
 namespace json = boost::json;
 
+constexpr std::string_view kConnections =
+    "connections?columns=name,user,client_properties.connection_name";
+
 // After the first error it sends nothing.
 class RabbitApi::Session {
  public:
@@ -77,6 +80,7 @@ void RabbitApi::read_for_plan(const moving::MoveOrder& order, const Then& then) 
     remote.nodes = session.list("nodes?columns=name,running,enabled_plugins");
     remote.queues = session.list(
         "queues?columns=vhost,name,exclusive,messages,consumers,effective_policy_definition");
+    remote.connections = session.list(kConnections);
     remote.cluster_id =
         session.get("global-parameters/internal_cluster_id", json::kind::object, true);
   };
@@ -87,8 +91,9 @@ void RabbitApi::read_for_plan(const moving::MoveOrder& order, const Then& then) 
 void RabbitApi::read_for_comparison(const moving::MoveOrder& order, const Then& then) {
   const auto read = [](Session& session, Remote& remote) {
     remote.nodes = session.list("nodes?columns=name,running");
-    remote.connections =
-        session.list("connections?columns=name,user,client_properties.connection_name");
+    remote.connections = session.list(kConnections);
+    remote.stream_publishers =
+        session.get("stream/publishers?columns=queue", json::kind::array, true);
     remote.exchanges =
         session.list("exchanges?disable_stats=true&columns=vhost,name,messages_delayed");
     remote.queues = session.list(

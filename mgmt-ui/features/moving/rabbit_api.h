@@ -13,12 +13,12 @@ namespace coney::management::moving_in {
 // RabbitMQ's answers. They may have any form.
 struct Remote {
   std::string error{};  // It has no secret.
-  boost::json::value nodes{}, queues{}, exchanges{};
+  boost::json::value nodes{}, queues{}, exchanges{}, connections{};
   // Only for a plan.
   std::string definitions{};
   boost::json::value overview{}, cluster_id{};
   // Only for a comparison.
-  boost::json::value connections{};
+  boost::json::value stream_publishers{};
 };
 
 class RabbitApi final : public Component {

@@ -39,6 +39,7 @@ interface Comparison {
   url: string;
   can_switch_off: boolean;
   obstacles: string[];
+  differences: string[];
   queues: Compared[];
 }
 
@@ -105,7 +106,7 @@ function Progress({ move }: { move: Comparison }): JSX.Element {
     <>
       <p class="wraps" role="status">
         <strong>{move.can_switch_off ? 'Everything has arrived. Finish the move, and then switch RabbitMQ off.' : 'RabbitMQ cannot be switched off yet.'}</strong>{' '}
-        {move.obstacles.join(' ')}
+        {[...move.obstacles, ...move.differences.slice(0, kRows)].join(' ')}
       </p>
       <RowTable<Compared> label="compared queues" rows={rows.slice(0, kRows)} rowKey={(queue) => `${queue.vhost}\n${queue.name}`} empty="RabbitMQ lists no queues."
         columns={[

@@ -16,7 +16,7 @@ namespace json = boost::json;
 using amqp::Value;
 using Bodies = std::set<std::string>;
 
-// It has any arguments, except those by which it would drop messages or refuse basic.get.
+// It has any arguments, except those by which messages would expire, or it would refuse basic.get.
 Queue draw_work_queue(Dice& dice) {
   Queue queue{fresh_name(dice, "work"),
               Settings{pick(dice, {QueueType::kClassic, QueueType::kQuorum})}};
@@ -26,9 +26,6 @@ Queue draw_work_queue(Dice& dice) {
                           "x-single-active-consumer", "x-max-length"})
     arguments.erase(key);
   if (dice.one_in(2)) arguments.set("x-max-length", Value::int64(7));
-  if (!queue.settings.says("overflow", "reject-publish-dlx") ||
-      queue.settings.type == QueueType::kQuorum)
-    arguments.set("x-overflow", Value::text("reject-publish"));
   return queue;
 }
 
@@ -189,7 +186,8 @@ void move_in(World& world, Dice& dice) {
       world.plan.storage);
   old.start();
   if (!becomes_true(10s, [&] { return old.is_up(); })) violate(11, "the old broker does not start");
-  const Queue work = draw_work_queue(dice);
+  Queue work = draw_work_queue(dice);
+  work.settings.arguments.set("x-overflow", Value::text("reject-publish"));  // It is filled first.
   Queue stream{fresh_name(dice, "copied"), Settings{QueueType::kStream}};
   stream.settings.arguments = draw_arguments(dice, QueueType::kStream, stream.name);
   if (dice.one_in(2))
