@@ -21,8 +21,9 @@ inline constexpr std::size_t kUsualUnreadAnswers = 2 * kMiB;
 // A will, or the arguments of a consumer, queue, exchange or binding. The request needs spare
 // memory.
 inline constexpr std::size_t kUsualKeptField = 4 * kKiB;
-// The open transactions of a channel. Each further message needs spare memory.
-inline constexpr std::size_t kUsualTransactions = 8 * kMiB;
+// A transaction, while all open ones take half of the node's memory limit. The connection is
+// closed.
+inline constexpr std::size_t kUsualTransaction = 64 * kKiB;
 // The unfinished frame that a connection may always have. Larger frames [take
 // turns](#large-frames).
 inline constexpr std::size_t kOwnUnfinishedFrame = 256 * kKiB;
@@ -50,10 +51,12 @@ inline constexpr std::size_t kSlashes = 200;
 inline constexpr std::size_t kFiltersOfPacket = 32'768;
 // Levels of a filter, where each dot also begins a level. The filter is refused with 0x97.
 inline constexpr std::size_t kLevelsOfFilter = 512;
-// The levels of a usual filter. The filter needs spare memory, as does one above 4 KiB.
-inline constexpr std::size_t kUsualLevelsOfFilter = 32;
+// The levels of a usual filter. The filter needs spare memory.
+inline constexpr std::size_t kUsualLevelsOfFilter = 16;
+// The size of a usual filter. The filter needs spare memory.
+inline constexpr std::size_t kUsualFilter = 256;
 // The levels of a usual session's filters together. Each further filter needs spare memory.
-inline constexpr std::size_t kUsualLevelsOfSession = 2048;
+inline constexpr std::size_t kUsualLevelsOfSession = 8192;
 // Filters of a session. The filter is refused with 0x97.
 inline constexpr std::size_t kFiltersOfSession = 32'768;
 // The levels of these filters together. The filter is refused with 0x97.

@@ -222,19 +222,21 @@ void ClientConnection::await_turn() {
 void ClientConnection::watch_unfinished_input(Shard::Clock::time_point now) {
   constexpr std::chrono::seconds kLongestSilence{10};
   const bool has_alarm = shard_->has_memory_alarm();
+  const bool is_silent = has_alarm && now - socket_.last_read() > kLongestSilence;
   bool hinders = false;
   if (may_parse() && !flow_.waits_for_consumers()) {
-    const bool is_stale = has_alarm && input_.size() > limit::kUsualKeptField &&
-                          now - socket_.last_read() > kLongestSilence;
+    const bool is_stale = is_silent && input_.size() > limit::kUsualKeptField;
     hinders = (is_stale || (large_frame_ && large_frame_->wastes_turn(now, has_alarm))) &&
               !has_unread_bytes(transport().fd());
   } else if (large_frame_) {
     large_frame_->give_up_turn();
-    hinders = has_alarm && flow_.stops_parsing() && part_bytes_ > limit::kOwnUnfinishedFrame &&
+    hinders = is_silent && flow_.stops_parsing() && part_bytes_ > limit::kOwnUnfinishedFrame &&
               large_frame_->is_beyond_budget();
   }
   if (hinders)
-    drop("the client does not finish a large frame or message, and others need the memory");
+    drop(has_alarm
+             ? "its incomplete messages or frames hold memory during a lasting alarm"
+             : "the client does not finish a large frame or message, and others need the memory");
 }
 
 bool ClientConnection::may_keep(std::size_t bytes) {

@@ -3,8 +3,10 @@
 #include <cassert>
 
 #include "broker/access/rules/access_rules.h"
+#include "broker/client/connection_limits.h"
 #include "broker/model/arguments/equivalence.h"
 #include "broker/model/arguments/resource_text.h"
+#include "broker/shard/server_context.h"
 #include "protocols/limits.h"
 
 namespace coney {
@@ -83,9 +85,12 @@ void ClientScope::fail_without_home(const CatalogQueue& queue) {
                      ErrorKind::kNoLeader));
 }
 
-bool ClientScope::keep(std::size_t bytes, std::string_view what) {
-  if (connection().may_keep(bytes)) return true;
-  fail_connection(ReplyCode::kResourceError, "the node lacks the memory for " + std::string(what));
+bool ClientScope::keep(TransactionShare& transaction, std::size_t bytes) {
+  if (transaction.add(shard().server().limits->open_transactions(), bytes) ||
+      transaction.bytes() <= limit::kUsualTransaction)
+    return true;
+  fail_connection(ReplyCode::kResourceError,
+                  "the node lacks the memory for so large a transaction");
   return false;
 }
 
@@ -93,8 +98,11 @@ bool ClientScope::keep(const amqp::Table& arguments) {
   constexpr std::size_t kGrowthInMemory = 8;
   std::string encoded;
   amqp::encode_table(encoded, arguments);
-  return encoded.size() <= limit::kUsualKeptField ||
-         keep(kGrowthInMemory * encoded.size(), "such large arguments");
+  if (encoded.size() <= limit::kUsualKeptField ||
+      connection().may_keep(kGrowthInMemory * encoded.size()))
+    return true;
+  fail_connection(ReplyCode::kResourceError, "the node lacks the memory for such large arguments");
+  return false;
 }
 
 // ---- the topology ----

@@ -13,6 +13,7 @@
 #include "broker/base/ids.h"
 #include "broker/client/channel_rights.h"
 #include "broker/client/client_connection.h"
+#include "broker/client/open_transactions.h"
 #include "broker/model/stats/stats_event.h"
 
 namespace coney {
@@ -73,7 +74,7 @@ class ClientScope final : public Requester {
   CatalogQueue* find_readable_queue(std::string_view name);
   void fail_without_queue(std::string_view name);
   // These fail the request and return false if the node cannot spare the memory.
-  bool keep(std::size_t bytes, std::string_view what);
+  bool keep(TransactionShare& transaction, std::size_t bytes);
   bool keep(const amqp::Table& arguments);
   void fail_without_leader(std::string_view queue);
   void fail_without_home(const CatalogQueue& queue);

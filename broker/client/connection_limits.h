@@ -10,6 +10,7 @@
 #include <string>
 #include <string_view>
 
+#include "broker/client/open_transactions.h"
 #include "broker/client/spare_memory.h"
 #include "broker/client/unfinished_frames.h"
 #include "broker/model/stats/client_protocol.h"
@@ -46,6 +47,7 @@ class ConnectionLimits {
 
   UnfinishedFrames& unfinished_frames() { return unfinished_frames_; }
   SpareMemory& spare_memory() { return spare_memory_; }
+  OpenTransactions& open_transactions() { return open_transactions_; }
 
   // In a cluster users and vhosts have their connections on all nodes. Of this one, when they are
   // others than the last time.
@@ -63,6 +65,7 @@ class ConnectionLimits {
 
   UnfinishedFrames unfinished_frames_;
   SpareMemory spare_memory_;
+  OpenTransactions open_transactions_;
   std::mutex mutex_;
   std::int64_t node_ = 0;
   std::array<std::uint64_t, kProtocolTraits.size()> of_protocols_{};

@@ -10,7 +10,6 @@
 #include "broker/queue/storage/shard_storage.h"
 #include "broker/shard/peer_links.h"
 #include "broker/shard/server_context.h"
-#include "protocols/limits.h"
 
 namespace coney {
 
@@ -203,10 +202,7 @@ void Router::dispatch(MessageRef&& message, bool mandatory, Requesters requester
   if (uncommitted_.transactional) {
     const std::size_t size =
         message->size() + sizeof(Uncommitted::Publish) + route_.queues.size() * sizeof(QueueId);
-    uncommitted_.bytes += size;
-    if (uncommitted_.bytes > limit::kUsualTransactions &&
-        !client_.keep(size, "so large a transaction"))
-      return;
+    if (!client_.keep(uncommitted_.share, size)) return;
     uncommitted_.publishes.push_back(
         {std::move(message), route_.queues, {requesters.begin(), requesters.end()}, mandatory});
     return;

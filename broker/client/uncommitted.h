@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "broker/base/ids.h"
+#include "broker/client/open_transactions.h"
 #include "broker/model/message/direct_reply.h"
 #include "broker/model/message/message.h"
 #include "broker/queue/interfaces/queue_call.h"
@@ -21,7 +22,7 @@ struct Uncommitted {
   bool transactional = false;  // tx.select has come: what is asked for waits here
   std::vector<Publish> publishes;
   std::vector<std::pair<DeliveryTag, Settlement>> settled;
-  std::size_t bytes = 0;  // Of the publishes.
+  TransactionShare share{};  // Of the publishes.
 };
 
 }  // namespace coney

@@ -58,7 +58,7 @@ class UnfinishedFrame {
   }
   // The client is so slow that it keeps others waiting.
   bool wastes_turn(Time now, bool has_alarm) {
-    constexpr std::chrono::seconds kStep{2}, kWholeTurn{60};
+    constexpr std::chrono::seconds kStep{2}, kStepInAlarm{10}, kWholeTurn{60};
     constexpr std::uint64_t kBytesOfStep = 128 << 10;
     if (!turn_since_) return false;
     const bool hinders =
@@ -68,7 +68,8 @@ class UnfinishedFrame {
       advanced_at_ = now;
       bytes_at_advance_ = bytes_;
     }
-    return now - advanced_at_ > kStep || now - *turn_since_ > kWholeTurn;
+    return now - advanced_at_ > (has_alarm ? kStepInAlarm : kStep) ||
+           now - *turn_since_ > kWholeTurn;
   }
   bool is_beyond_budget() const { return all_.are_too_large(); }
 

@@ -103,6 +103,7 @@ bool ResourceMonitor::check_memory() {
   const std::uint64_t used = probe_.used_memory();
   node_.storage->memory_used(used, alarms_.memory.limit());
   context_.limits->unfinished_frames().set_memory_limit(alarms_.memory.limit());
+  context_.limits->open_transactions().set_memory_limit(alarms_.memory.limit());
   context_.limits->spare_memory().measured(used, alarms_.memory.limit());
   const AlarmTransition transition = alarms_.memory.update(used);
   // This thread has read the log at the start, and the shards may have freed those messages.

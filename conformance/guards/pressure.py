@@ -92,6 +92,15 @@ def deep_sessions(place):
     expect_service(place)
 
 
+@with_settings("large transactions go on while the node pages their predecessors out", TINY_NODE)
+def many_transactions(place):
+    frames = codec.content_frames(1, {"routing_key": place.tap("unused")}, {}, bytes(MIB), 131_072)
+    place.amqp.call("tx.select")
+    for _ in range(12):
+        place.amqp.socket.sendall(frames * 16)
+        place.amqp.call("tx.commit")
+
+
 @with_settings("a transaction that does not fit into memory is refused, and blocks nobody", TINY_NODE)
 def large_transaction(place):
     frames = codec.content_frames(1, {"routing_key": place.tap("unused")}, {}, bytes(MIB), 131_072)

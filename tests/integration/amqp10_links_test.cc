@@ -17,8 +17,8 @@ std::vector<std::string> bodies_that_came(Amqp10Client& client, v10::Link& link)
   return bodies;
 }
 
-v10::Message addressed_to(std::string_view address, std::string body = "") {
-  return {.body = std::move(body), .properties = amqp10::Properties{.to = address}};
+v10::Message addressed_to(std::string_view address, const std::string& body = "") {
+  return {.body = body, .properties = amqp10::Properties{.to = address}};
 }
 
 std::string brokers_source_address(const v10::Link& link) {

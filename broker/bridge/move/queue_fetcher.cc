@@ -21,6 +21,7 @@ class QueueFetcher final : public BridgeTask, private SessionListener {
     for (const auto& [name, queue] : plan.move->vhosts.at(plan.vhost)) {
       if (queue.way != Way::kStream) visit_after(queues_.emplace_back(Source{name, queue.way}), 0s);
     }
+    uncounted_ = queues_.size();
   }
 
   void turn(Clock::time_point now) override {
@@ -80,7 +81,7 @@ class QueueFetcher final : public BridgeTask, private SessionListener {
     std::uint64_t ready = 0, consumers = 0;
     Clock::time_point counted_at{};
     std::optional<Clock::time_point> empty_since{};
-    bool is_missing = false;
+    bool is_missing = false, was_visited = false;
     std::string reason{};
     std::size_t batch_size = 8;
     // RabbitMQ ends a session of AMQP 1.0 at a message that it cannot convert, and counts that as a
@@ -107,12 +108,17 @@ class QueueFetcher final : public BridgeTask, private SessionListener {
   }
   Clock::duration idle_pause() const { return 1s + std::ssize(queues_) * 1ms; }
 
+  void note_visit(Source& queue) {
+    if (!std::exchange(queue.was_visited, true)) --uncounted_;
+  }
+
   void lose_counter(const std::string& reason) {
     if (deadline_) return;
     state_ = BridgeStatus::State::kFailed;
     error_ = reason;
     if (!counting_) return;
     counting_->empty_since.reset();
+    note_visit(*counting_);
     visit_after(*std::exchange(counting_, nullptr), 10s, reason);
   }
 
@@ -143,15 +149,19 @@ class QueueFetcher final : public BridgeTask, private SessionListener {
     counting_ = nullptr;
     queue.is_missing = !counts;
     queue.counted_at = asked_at;
+    note_visit(queue);
+    consumers_ -= queue.consumers;
     queue.ready = counts ? counts->message_count : 0;
     queue.consumers = counts ? counts->consumer_count : 0;
+    consumers_ += queue.consumers;
     queue.empty_since = queue.empty_since.value_or(asked_at);
     if (queue.ready + queue.consumers != 0) queue.empty_since.reset();
     if (!counts) return visit_after(queue, 15s, "the queue is deleted or down on RabbitMQ");
     if (queue.ready == 0 || queue.consumers != 0) return visit_after(queue, idle_pause());
     target_.count(queue.name, [this, &queue](const Asked& asked) {
       if (!asked.obstacle.empty()) return visit_after(queue, idle_pause(), asked.obstacle);
-      queue.feeds_others = asked.feeds_others;
+      if (asked.feeds_others && uncounted_ != 0) return visit_after(queue, idle_pause());
+      queue.feeds_others = asked.feeds_others && (asked.has_old_clients || consumers_ != 0);
       queue.expires_messages |= asked.has_time_to_live;
       if (queue.delays()) return visit_after(queue, idle_pause());
       const std::uint64_t length = asked.answer.messages;
@@ -257,6 +267,7 @@ class QueueFetcher final : public BridgeTask, private SessionListener {
   BridgeEnd counter_{end_at(plan_.move->amqp_uris, plan_.vhost, context_), *this};
   BatchReader reader_{context_, plan_};
   TargetVhost target_{context_, plan_.vhost};
+  std::uint64_t consumers_ = 0, uncounted_ = 0;  // Of all queues on RabbitMQ.
   Clock::time_point renew_at_;
   std::int64_t renewals_ = 0;
   std::optional<Clock::time_point> deadline_;

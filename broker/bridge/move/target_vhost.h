@@ -23,6 +23,7 @@ struct Asked {
   // Its dead letters may be meant for consumers that are still on RabbitMQ.
   bool feeds_others = false;
   bool has_time_to_live = false;
+  bool has_old_clients = false;  // See kClientsParameter.
 };
 
 class TargetVhost {

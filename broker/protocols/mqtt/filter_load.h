@@ -37,8 +37,7 @@ class FilterLoad {
     const std::size_t levels = levels_of(filter);
     const bool is_usual = levels <= limit::kUsualLevelsOfFilter &&
                           levels_ <= limit::kUsualLevelsOfSession &&
-                          filter.size() <= limit::kUsualKeptField &&
-                          bytes_ <= kBytesOfLevel * limit::kUsualLevelsOfSession;
+                          filter.size() <= limit::kUsualFilter;
     return is_usual ? 0 : kBytesOfBinding + kBytesOfLevel * levels + 2 * filter.size();
   }
 

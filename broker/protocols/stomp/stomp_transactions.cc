@@ -83,16 +83,13 @@ bool StompTransactions::make_room(Open& transaction, std::size_t bytes) {
                             fmt::format("open transactions hold more than {} bytes", kMostBytes));
     return false;
   }
-  if (bytes_ > limit::kUsualTransactions && !client_.keep(bytes, "so large a transaction"))
-    return false;
-  transaction.bytes += bytes;
   bytes_ += bytes;
-  return true;
+  return client_.keep(transaction.share, bytes);
 }
 
 std::list<StompTransactions::Kept> StompTransactions::end(Table::iterator transaction) {
-  assert(bytes_ >= transaction->second.bytes);
-  bytes_ -= transaction->second.bytes;
+  assert(bytes_ >= transaction->second.share.bytes());
+  bytes_ -= transaction->second.share.bytes();
   return std::move(open_.extract(transaction).mapped().frames);
 }
 

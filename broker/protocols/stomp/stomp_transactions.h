@@ -49,7 +49,7 @@ class StompTransactions {
  private:
   struct Open {
     std::list<Kept> frames;
-    std::size_t bytes = 0;
+    TransactionShare share{};
     bool has_messages = false;
   };
   using Table = std::map<std::string, Open, std::less<>>;

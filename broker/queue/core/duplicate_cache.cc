@@ -1,17 +1,28 @@
 #include "broker/queue/core/duplicate_cache.h"
 
+#include <set>
+
 #include "broker/model/message/message_draft.h"
 
 namespace coney {
 
 namespace {
 
-std::int64_t repeated_deaths(const Message& message) {
+std::uint64_t earlier_deaths(const Message& message) {
   const amqp::Value header = header_in(property_list_of(message).headers.value_or(""), "x-death");
-  const amqp::Array* deaths = header.as_array();
-  const amqp::Table* last = deaths && !deaths->empty() ? deaths->front().as_table() : nullptr;
-  const amqp::Value* count = last ? last->find("count") : nullptr;
-  return count ? std::max<std::int64_t>(count->as_integer().value_or(1), 1) - 1 : 0;
+  if (!header.as_array()) return 0;
+  // A message that only passes through further queues stays a duplicate of itself.
+  std::set<std::string> queues;
+  std::uint64_t deaths = 0;
+  for (const amqp::Value& entry : *header.as_array()) {
+    const amqp::Table* death = entry.as_table();
+    const amqp::Value *count = death ? death->find("count") : nullptr,
+                      *queue = death ? death->find("queue") : nullptr;
+    if (!count || !queue || !queue->as_string()) continue;
+    queues.insert(*queue->as_string());
+    deaths += static_cast<std::uint64_t>(count->as_integer().value_or(1));
+  }
+  return deaths - queues.size();
 }
 
 }  // namespace
@@ -21,7 +32,9 @@ bool DuplicateCache::is_duplicate(const Message& message, QueuePosition /*positi
   auto digest = digest_of(message, rules_.header);
   if (!digest) return false;
   // A message that was sent back and has failed again does not repeat its earlier failure.
-  if (message.has_died()) digest->back() ^= static_cast<unsigned char>(repeated_deaths(message));
+  const std::uint64_t deaths = message.has_died() ? earlier_deaths(message) : 0;
+  for (std::size_t n = 0; n != sizeof deaths; ++n)
+    (*digest)[n] ^= static_cast<unsigned char>(deaths >> (8 * n));
   const auto seen = values_.try_emplace(*digest).first;
   if (now < seen->second.until) return true;
   const std::string_view headers = property_list_of(message).headers.value_or("");

@@ -108,8 +108,15 @@ Comparison compare(const moving::MoveOrder& order, const Remote& remote, const C
   std::set<std::pair<std::string, std::string>> written;
   for (const Row& each : Row(remote.stream_publishers).items())
     written.emplace(each["queue"]["vhost"].text(), each["queue"]["name"].text());
+  // Without rabbitmq_stream_management, any client of the stream protocol may be a publisher.
+  std::set<std::string> unknown;
+  for (const Row& client : clients_of(remote)) {
+    if (!remote.stream_publishers.is_array() && client["protocol"].text() == "stream")
+      unknown.insert(client["vhost"].text());
+  }
   for (ComparedQueue& queue : result.queues) {
-    queue.has_stream_publishers = written.contains({queue.vhost, queue.name});
+    queue.has_stream_publishers =
+        written.contains({queue.vhost, queue.name}) || unknown.contains(queue.vhost);
     const Vhost* vhost = own.find_vhost(queue.vhost);
     if (queue.state != State::kDone || (vhost && vhost->find_queue(queue.name))) continue;
     queue.state = State::kBlocked;

@@ -44,6 +44,8 @@ constexpr std::pair<std::string_view, std::string_view> kNotes[] = {
     {"retries",
      "Messages that will expire into another queue stay on RabbitMQ while it has clients, unless "
      "their queue has consumers on Coney."},
+    {"length_limits",
+     "While one of these queues is full on Coney, its newer messages wait on RabbitMQ."},
     {"sections",
      "Messages of AMQP 1.0 in these queues arrive as RabbitMQ converts them for AMQP 0-9-1."},
     {"streams",
@@ -76,6 +78,13 @@ int release_of(const std::string& version) {
   const char* const dot = std::from_chars(version.data(), end, major).ptr;
   if (dot != end) std::from_chars(dot + 1, end, minor);
   return 100 * major + minor;
+}
+
+bool has_length_limit(const QueueRecord& queue, const Row& row) {
+  const auto has = [&](const std::string& key) {
+    return queue.arguments.find("x-" + key) || row["effective_policy_definition"][key].exists();
+  };
+  return has("max-length") || has("max-length-bytes");
 }
 
 class Planner {
@@ -196,6 +205,7 @@ class Planner {
       plan_.order.vhosts[queue.vhost][queue.name] = {
           way, std::max(messages, before[queue.vhost][queue.name].messages_at_start)};
       if (way != Way::kStream && row["consumers"].number() != 0) note("consumers", name);
+      if (way != Way::kStream && has_length_limit(queue, row)) note("length_limits", name);
       if (way != Way::kStream) continue;
       if (plan_.order.stream_uris.empty()) note("streams_without_plugin", name);
       if (!is_new) continue;  // It may have been opened.

@@ -11,7 +11,7 @@ namespace coney::management::moving_in {
 namespace json = boost::json;
 
 constexpr std::string_view kConnections =
-    "connections?columns=name,user,client_properties.connection_name";
+    "connections?columns=name,user,vhost,protocol,client_properties.connection_name";
 
 // After the first error it sends nothing.
 class RabbitApi::Session {

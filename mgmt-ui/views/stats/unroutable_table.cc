@@ -28,6 +28,7 @@ void UnroutableTable::add(std::shared_ptr<const ConnectionFacts> sender, const U
 // The older half goes at once, so that keys that never come again cost little.
 void UnroutableTable::make_room() {
   std::vector<Millisecond> times;
+  times.reserve(rows_.size());
   for (const auto& [key, row] : rows_) times.push_back(row.last_at);
   const auto middle = times.begin() + static_cast<std::ptrdiff_t>(times.size() / 2);
   std::nth_element(times.begin(), middle, times.end());

@@ -78,6 +78,7 @@ export function MovingIn() {
     <>
       <Heading title="Move from RabbitMQ" />
       <WholeMove />
+      <h2 class="move-alternative">Or move single queues</h2>
       <Panel title="1. Definitions">
         <p>
           Run <code>rabbitmqctl export_definitions definitions.json</code> on RabbitMQ. Shovels and federation links in that file start

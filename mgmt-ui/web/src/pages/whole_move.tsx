@@ -104,7 +104,7 @@ function Progress({ move }: { move: Comparison }): JSX.Element {
   const rows = [...open, ...move.queues.filter((queue) => queue.state === 'done')];
   return (
     <>
-      <p class="wraps" role="status">
+      <p class="wraps move-verdict" role="status">
         <strong>{move.can_switch_off ? 'Everything has arrived. Finish the move, and then switch RabbitMQ off.' : 'RabbitMQ cannot be switched off yet.'}</strong>{' '}
         {[...move.obstacles, ...move.differences.slice(0, kRows)].join(' ')}
       </p>
@@ -127,11 +127,11 @@ export function WholeMove(): JSX.Element {
   const { data, error } = useLive<Comparison | { url: null }>('/coney/move', { every: 5 });
   const move = data?.url === null ? undefined : data;
   const actions = (
-    <>
+    <div class="move-actions">
       <DialogButton label={move ? 'Include new queues' : 'Move everything'} tone={move ? 'small' : 'primary'}>{(close) => <StartForm close={close} />}</DialogButton>
       {move && <Step label="Give up" tone="small" action={ending(true)} text="Coney stops fetching. The definitions and messages that have arrived stay here." />}
       {move?.can_switch_off && <Step label="Finish the move" tone="primary" action={ending(false)} text="Coney stops fetching, opens its streams for publishers, and starts the shovels and federation links." />}
-    </>
+    </div>
   );
   return (
     <Panel title={move ? `Moving from ${move.url}` : 'The whole broker'} aside={actions}>
