@@ -47,7 +47,7 @@ class HistoryReplay : public std::enable_shared_from_this<HistoryReplay> {
     answers_ = copies.size();
     for (auto& [queue, messages] : copies) {
       shard_.publish_to(queue, std::move(messages),
-                        in_time(shard_, [self = shared_from_this()](PublishAnswer) {
+                        in_time(shard_, [self = shared_from_this()](const PublishAnswer&) {
                           if (--self->answers_ == 0) self->look();
                         }));
     }

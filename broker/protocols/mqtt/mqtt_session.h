@@ -63,13 +63,13 @@ class MqttSession final : public ClientChannel {
   // unless the connection is closing by then. With await(), no packet is handled meanwhile.
   template <typename... Answer, typename Then>
   std::function<void(Answer...)> later(Then then) {
-    return
-        [&shard = connection_.shard(), alive = watch(), then = std::move(then)](Answer... answer) {
-          shard.deliver_task([alive, then, answer...] {
-            const auto session = alive.lock();
-            if (session && (*session)->connection_.is_running()) then(answer...);
-          });
-        };
+    return [&shard = connection_.shard(), alive = watch(),
+            then = std::move(then)](const Answer&... answer) {
+      shard.deliver_task([alive, then, answer...] {
+        const auto session = alive.lock();
+        if (session && (*session)->connection_.is_running()) then(answer...);
+      });
+    };
   }
   template <typename... Answer, typename Then>
   std::function<void(Answer...)> await(Then then) {

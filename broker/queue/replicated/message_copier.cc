@@ -46,6 +46,7 @@ void MessageCopier::begin_copy(std::string_view snapshot) {
       continue;
     }
     std::vector<PositionRange> live;
+    live.reserve(state->live.size());
     for (const PositionRange& each : state->live) {
       live.push_back({place_of(each.first), place_of(each.last)});
     }

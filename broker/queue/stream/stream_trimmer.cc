@@ -10,7 +10,7 @@
 namespace coney {
 namespace {
 
-constexpr std::size_t kSmallestChunkBytes = 16 * 1024;  // Each chunk costs some memory.
+constexpr std::size_t kSmallestChunkBytes = std::size_t{16} << 10;  // Each chunk costs some memory.
 // How often the age of a stream is looked at, in milliseconds.
 constexpr std::uint64_t kShortestWait = 1000, kLongestWait = 60'000;
 

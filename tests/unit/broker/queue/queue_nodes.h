@@ -48,6 +48,7 @@ class Links final : public GroupLinks, private NodeVersions {
   }
   std::vector<MemberId> whole_cluster() const override {
     std::vector<MemberId> members;
+    members.reserve(linked.size());
     for (const NodeNumber node : linked) members.push_back(member_of(node));
     return linked.size() + forgotten.size() == kNodes ? members : std::vector<MemberId>{};
   }

@@ -25,6 +25,7 @@ class StartCheckTest : public testing::Test {
     EXPECT_TRUE(loaded.ok());
     check_start(loaded);
     std::vector<std::string> texts;
+    texts.reserve(loaded.errors.size());
     for (const Diagnostic& fault : loaded.errors) texts.push_back(to_string(fault));
     return texts;
   }
