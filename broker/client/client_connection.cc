@@ -356,7 +356,7 @@ void ClientConnection::tick(Shard::Clock::time_point now) {
     socket_.count_as_read(shard_->now());  // The client's heartbeats are yet to be read.
     go_on();
   }
-  if (large_frame_ || input_.size() != 0) watch_unfinished_input(now);
+  if (large_frame_ || !input_.empty()) watch_unfinished_input(now);
   if (state_ != State::kRunning || removed_) return;
   if (flow_.tick()) {
     changed();

@@ -2,6 +2,7 @@
 
 #include "mgmt-ui/features/findings/queue_names.h"
 #include "mgmt-ui/features/findings/routes.h"
+#include "mgmt-ui/views/stats/statistics.h"
 
 namespace coney::management::findings {
 namespace {
