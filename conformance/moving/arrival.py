@@ -128,6 +128,24 @@ def retries():
         assert "Only RabbitMQ has the exchange late" in new.ctl("finish_move")
 
 
+@check("retries also stay for a client that comes late, although nobody asks for a comparison")
+def late_client():
+    def has_clients():
+        return new.api("GET", "/global-parameters/coney.move_in.clients")[0] == 200
+
+    with Broker() as old, Broker() as new:
+        old.api("PUT", "/queues/%2F/retry", {"durable": True, "arguments": {**fails_into("own"), "x-message-ttl": 3000}})
+        new.ctl("move_from_rabbitmq", url_of(old), "--no-wait")
+        until("the move knows that there is no client", lambda: not has_clients(), 0.2)
+        with channel_of(old) as there:
+            there.queue_declare("own", exclusive=True)
+            until("the move knows of the client", has_clients, 0.2)
+            there.basic_publish("", "retry", b"m")
+            until("the retry has reached its consumer", lambda: length(there, "own") == 1, 0.2)
+        new.ctl("finish_move", "--force")
+        until("the move has left nothing behind", lambda: not has_clients(), 0.2)
+
+
 @check("a stream is not done if its copy is deleted or its original is replaced")
 def changed_streams():
     def create(name, count):

@@ -9,7 +9,7 @@
 #include "mgmt-ui/features/messages/replay/replays.h"
 #include "mgmt-ui/features/messages/search/search_pace.h"
 #include "mgmt-ui/features/messages/watch/watches.h"
-#include "mgmt-ui/features/moving/rabbit_api.h"
+#include "mgmt-ui/features/moving/client_watch.h"
 #include "mgmt-ui/views/directory/directory.h"
 
 namespace coney::management {
@@ -25,7 +25,8 @@ void add_components(Components& components, const ComponentPorts& ports) {
   components.add<watch::Watches>(ports.services, ports.directory.catalog(),
                                  ports.server.context().shards);
   components.add<SearchPace>();
-  components.add<moving_in::RabbitApi>(ports.mailbox);
+  auto& rabbit = components.add<moving_in::RabbitApi>(ports.mailbox);
+  components.add<moving_in::ClientWatch>(ports.services, ports.directory.catalog(), rabbit);
 }
 
 }  // namespace coney::management

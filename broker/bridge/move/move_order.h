@@ -15,7 +15,7 @@ namespace coney::moving {
 // RabbitMQ shows this as the name of the move's connections.
 inline constexpr std::string_view kConnectionName = "Move to Coney";
 
-// This global parameter exists while the last comparison has found clients on RabbitMQ.
+// This global parameter exists while RabbitMQ may have clients.
 inline constexpr std::string_view kClientsParameter = "coney.move_in.clients";
 
 // The numbers are stored.

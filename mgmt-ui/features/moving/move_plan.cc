@@ -110,9 +110,7 @@ class Planner {
     for (const std::string& warning : warnings) note("left_out", warning);
     defer_bridges();
     plan_.definitions.global_parameters.push_back(plan_.order.record());
-    if (has_clients(remote_))
-      plan_.definitions.global_parameters.push_back(
-          {std::string(moving::kClientsParameter), "true"});
+    plan_.definitions.global_parameters.push_back({std::string(moving::kClientsParameter), "true"});
   }
 
  private:

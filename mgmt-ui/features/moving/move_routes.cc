@@ -170,22 +170,7 @@ struct Comparing {
 
   void start() const {
     rabbit(call).read_for_comparison(
-        *order, [self = *this](const RemotePtr& remote) { self.note_clients(remote); });
-  }
-
-  // The tasks do not know RabbitMQ's clients.
-  void note_clients(const RemotePtr& remote) const {
-    const std::string name(moving::kClientsParameter);
-    const auto& parameters = call.catalog().global_parameters();
-    const bool is_noted = parameters.contains(name);
-    if (!remote->error.empty() || is_noted == has_clients(*remote) ||
-        !parameters.contains(std::string(kMoveParameter)))
-      return ask_tasks(remote, Clock::now());
-    submit_logged(
-        call,
-        is_noted ? TopologyCommand(DeleteGlobalParameter{name})
-                 : PutGlobalParameter{{name, "true"}},
-        [self = *this, remote](const TopologyAnswer&) { self.ask_tasks(remote, Clock::now()); });
+        *order, [self = *this](const RemotePtr& remote) { self.ask_tasks(remote, Clock::now()); });
   }
 
   void add_differences(const Comparison& result) const {
@@ -300,10 +285,7 @@ Reply finish(Call& call) {
   for (const auto& [name, parameter] : call.catalog().global_parameters()) {
     if (name.starts_with(kCopiedStreamPrefix)) commands.emplace_back(DeleteGlobalParameter{name});
   }
-  // A comparison may set or delete this parameter meanwhile.
-  commands.emplace_back(PutGlobalParameter{{std::string(moving::kClientsParameter), "true"}});
   commands.emplace_back(DeleteGlobalParameter{std::string(kMoveParameter)});
-  commands.emplace_back(DeleteGlobalParameter{std::string(moving::kClientsParameter)});
   return end_if_safe(call, order, is_forced || cancels, std::move(commands));
 }
 

@@ -103,6 +103,13 @@ void RabbitApi::read_for_comparison(const moving::MoveOrder& order, const Then& 
   run(order, read, then);
 }
 
+void RabbitApi::read_connections(const moving::MoveOrder& order, const Then& then) {
+  const auto read = [](Session& session, Remote& remote) {
+    remote.connections = session.list(kConnections);
+  };
+  run(order, read, then);
+}
+
 void RabbitApi::grant(const moving::MoveOrder& order,
                       const std::vector<PermissionRecord>& permissions, const Then& then) {
   if (permissions.empty()) return then(std::make_shared<Remote>());

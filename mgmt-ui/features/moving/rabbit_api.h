@@ -29,6 +29,7 @@ class RabbitApi final : public Component {
 
   void read_for_plan(const moving::MoveOrder& order, const Then& then);
   void read_for_comparison(const moving::MoveOrder& order, const Then& then);
+  void read_connections(const moving::MoveOrder& order, const Then& then);
   void grant(const moving::MoveOrder& order, const std::vector<PermissionRecord>& permissions,
              const Then& then);
 
