@@ -1,6 +1,9 @@
 #include "persistence/free_memory.h"
 
 #include <malloc.h>
+#include <sys/mman.h>
+
+#include <memory>
 
 // A function of mimalloc. Only the broker's executable links mimalloc, and not in every build.
 extern "C" void mi_collect(bool force) noexcept __attribute__((weak));
@@ -13,6 +16,14 @@ void release_free_memory() {
   } else {
     malloc_trim(0);
   }
+}
+
+void release_unwritten_memory(std::span<char> part) {
+  constexpr std::size_t kLargestPage = std::size_t{64} << 10;
+  void* begin = part.data();
+  std::size_t size = part.size();
+  if (std::align(kLargestPage, kLargestPage, begin, size))
+    ::madvise(begin, size - size % kLargestPage, MADV_DONTNEED);
 }
 
 }  // namespace coney

@@ -2,6 +2,8 @@
 
 #include <cassert>
 
+#include "persistence/free_memory.h"
+
 namespace coney {
 namespace {
 
@@ -42,6 +44,17 @@ void IncomingMessage::begin(std::string_view method, const amqp::BasicPublish& p
 
 ProtocolError IncomingMessage::interrupted() const {
   return stage_ == Stage::kHeader ? no_header_before() : no_body_before();
+}
+
+void IncomingMessage::shrink() {
+  if (builder_.active()) {
+    const std::string_view body = MessageBuilder(builder_).finish()->body();
+    release_unwritten_memory(
+        std::span(const_cast<char*>(body.data()), body.size()).last(builder_.missing()));
+  } else if (!arriving() && envelope_.properties &&
+             header_->kept_bytes() > limit::kUsualKeptField) {
+    reset();
+  }
 }
 
 // ---- content header ----

@@ -76,12 +76,10 @@ class IncomingMessage {
     if (builder_.active()) builder_.append(body);
   }
   void reset() { *this = {}; }
-  // Gives back the memory of an unusually large header, unless its message is still here.
-  void shrink() {
-    if (!arriving() && !builder_.active() && envelope_.properties &&
-        header_->kept_bytes() > limit::kUsualKeptField)
-      reset();
-  }
+  // Gives back the memory of an unusually large header whose message has gone, and that of the part
+  // of a body that has not come. During an alarm that part does not come, and could keep the alarm
+  // on.
+  void shrink();
 
   // ---- once it has arrived; views hold until the next begins ----
   // Without properties in the envelope, there is no message.

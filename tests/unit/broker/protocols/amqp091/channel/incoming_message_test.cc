@@ -43,6 +43,18 @@ TEST(IncomingMessage, ArrivesWithTheLastFrameOfItsBody) {
   EXPECT_TRUE(taken->persistent());
 }
 
+TEST(IncomingMessage, KeepsWhatHasArrivedWhenItShrinks) {
+  const std::string part(300'001, 'a');
+  IncomingMessage message;
+  begin(message);
+  EXPECT_EQ(message.on_header(header(3 * part.size()), {1 << 20, {}}), std::nullopt);
+  while (message.arriving()) {
+    ASSERT_EQ(message.on_body(part), std::nullopt);
+    message.shrink();
+  }
+  EXPECT_TRUE(message.take()->body() == part + part + part);
+}
+
 TEST(IncomingMessage, WithoutABodyArrivesWithItsHeader) {
   IncomingMessage message;
   begin(message);
