@@ -6,7 +6,7 @@ import pika
 
 from conformance.broker import Broker, BrokerFailed
 from conformance.checks import check, expect
-from conformance.waiting import until
+from conformance.waiting import LONG_PATIENCE, until
 
 from .clients import channel_of, length
 
@@ -103,7 +103,7 @@ def url_of(broker):
 
 def await_states(broker, **states):
     until(f"the states {states}", lambda: states.items() <= {
-        row["name"]: row["state"] for row in broker.get("/coney/move")["queues"]}.items(), 0.2)
+        row["name"]: row["state"] for row in broker.get("/coney/move")["queues"]}.items(), 0.2, LONG_PATIENCE)
 
 
 @check("retries stay where their consumers are, and a queue does not expire while it waits for them")
@@ -136,11 +136,11 @@ def late_client():
     with Broker() as old, Broker() as new:
         old.api("PUT", "/queues/%2F/retry", {"durable": True, "arguments": {**fails_into("own"), "x-message-ttl": 3000}})
         new.ctl("move_from_rabbitmq", url_of(old), "--no-wait")
-        until("the move knows that there is no client", lambda: not has_clients(), 0.2)
+        assert not has_clients()
         with channel_of(old) as there:
             there.queue_declare("own", exclusive=True)
-            until("the move knows of the client", has_clients, 0.2)
             there.basic_publish("", "retry", b"m")
+            until("the move knows of the client", has_clients, 0.2)
             until("the retry has reached its consumer", lambda: length(there, "own") == 1, 0.2)
         new.ctl("finish_move", "--force")
         until("the move has left nothing behind", lambda: not has_clients(), 0.2)

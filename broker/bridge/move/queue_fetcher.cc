@@ -89,6 +89,12 @@ class QueueFetcher final : public BridgeTask, private SessionListener {
     unsigned failed_views = 0;
     std::size_t single_views = 0, plain_batch_size = 1;
     bool feeds_others = false, expires_messages = false;
+    // RabbitMQ lists a new client only after some seconds. So of a queue that may have retries,
+    // only messages that were counted that long ago are read.
+    std::uint64_t ripe = 0;
+    Clock::time_point ripe_at{};
+    bool needs_ripe = false;
+    Clock::time_point read_at{};
     std::vector<Fetched> batch{};
     std::uint64_t epoch = 0;  // Of the batch.
     // RabbitMQ counts each delivery, so a full queue gets no new batch until it is shorter.
@@ -150,10 +156,15 @@ class QueueFetcher final : public BridgeTask, private SessionListener {
     queue.is_missing = !counts;
     queue.counted_at = asked_at;
     note_visit(queue);
+    // A quorum queue goes on counting the move's own consumer for a moment.
+    if (counts && counts->consumer_count != 0 && asked_at < queue.read_at + 2s)
+      return visit_after(queue, 50ms);
     consumers_ -= queue.consumers;
     queue.ready = counts ? counts->message_count : 0;
     queue.consumers = counts ? counts->consumer_count : 0;
     consumers_ += queue.consumers;
+    if (queue.ripe == 0) queue.ripe_at = asked_at + 10s;
+    queue.ripe = queue.ripe == 0 ? queue.ready : std::min(queue.ripe, queue.ready);
     queue.empty_since = queue.empty_since.value_or(asked_at);
     if (queue.ready + queue.consumers != 0) queue.empty_since.reset();
     if (!counts) return visit_after(queue, 15s, "the queue is deleted or down on RabbitMQ");
@@ -162,8 +173,10 @@ class QueueFetcher final : public BridgeTask, private SessionListener {
       if (!asked.obstacle.empty()) return visit_after(queue, idle_pause(), asked.obstacle);
       if (asked.feeds_others && uncounted_ != 0) return visit_after(queue, idle_pause());
       queue.feeds_others = asked.feeds_others && (asked.has_old_clients || consumers_ != 0);
-      queue.expires_messages |= asked.has_time_to_live;
-      if (queue.delays()) return visit_after(queue, idle_pause());
+      queue.expires_messages |= asked.may_have_retries;
+      queue.needs_ripe = asked.feeds_others && !queue.feeds_others;
+      if (queue.delays() || (queue.needs_ripe && Clock::now() < queue.ripe_at))
+        return visit_after(queue, idle_pause());
       const std::uint64_t length = asked.answer.messages;
       const bool is_shorter = length < std::exchange(queue.length_here, length) || length == 0;
       if (queue.is_full && !is_shorter) return visit_after(queue, idle_pause(), Stored::kFull);
@@ -180,7 +193,8 @@ class QueueFetcher final : public BridgeTask, private SessionListener {
     const std::size_t wanted = is_plain                  ? queue.plain_batch_size
                                : queue.single_views != 0 ? 1
                                                          : queue.batch_size;
-    const auto size = static_cast<std::uint16_t>(std::min<std::uint64_t>(wanted, queue.ready));
+    const auto size = static_cast<std::uint16_t>(
+        std::min<std::uint64_t>(wanted, queue.needs_ripe ? queue.ripe : queue.ready));
     reader_.begin(queue.name, is_plain ? Way::kConsume : queue.way, size);
     if (!is_plain) return;
     log::warning(log::Category::kShovel,
@@ -202,6 +216,7 @@ class QueueFetcher final : public BridgeTask, private SessionListener {
 
   void take(Source& queue, BatchReader::Result batch) {
     note_views(queue, batch);
+    queue.read_at = Clock::now();
     queue.expires_messages |= std::ranges::any_of(
         batch.messages, [](const Fetched& each) { return has_expiration(*each.message); });
     if (queue.delays()) {
@@ -216,6 +231,7 @@ class QueueFetcher final : public BridgeTask, private SessionListener {
     queue.batch_size =
         std::min({4 * batch.messages.size(), kBatchBytes / largest + 1, kLargestBatch});
     queue.ready -= std::min<std::uint64_t>(queue.ready, batch.messages.size());
+    queue.ripe -= std::min<std::uint64_t>(queue.ripe, batch.messages.size());
     queue.epoch = reader_.epoch();
     keep(queue, std::move(batch.messages));
     store(queue);

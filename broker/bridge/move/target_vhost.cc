@@ -118,12 +118,13 @@ void TargetVhost::ask(const std::string& name, const std::shared_ptr<QueueCall>&
     const bool feeds_others = target->settings->dead_letter_exchange.has_value();
     const bool has_old_clients =
         shard->catalog().global_parameters().contains(std::string(kClientsParameter));
-    const auto answered =
-        [back, feeds_others, has_old_clients,
-         is_timed = target->settings->message_ttl.has_value()](const QueueAnswer& answer) {
-          back({answer, answer.status == QueueStatus::kOk ? "" : kUnavailable,
-                feeds_others && answer.consumers == 0, is_timed, has_old_clients});
-        };
+    const auto answered = [back, feeds_others, has_old_clients,
+                           is_timed = target->settings->message_ttl ||
+                                      target->settings->type ==
+                                          QueueType::kQuorum](const QueueAnswer& answer) {
+      back({answer, answer.status == QueueStatus::kOk ? "" : kUnavailable,
+            feeds_others && answer.consumers == 0, is_timed, has_old_clients});
+    };
     shard->post(target->id.shard, QueueCallMail{target->id, {.then = answered}, std::move(*call)});
   });
 }

@@ -108,10 +108,10 @@ Comparison compare(const moving::MoveOrder& order, const Remote& remote, const C
   std::set<std::pair<std::string, std::string>> written;
   for (const Row& each : Row(remote.stream_publishers).items())
     written.emplace(each["queue"]["vhost"].text(), each["queue"]["name"].text());
-  // Without rabbitmq_stream_management, any client of the stream protocol may be a publisher.
+  // Only rabbitmq_stream_management names publishers, and only those of the stream protocol.
   std::set<std::string> unknown;
   for (const Row& client : clients_of(remote)) {
-    if (!remote.stream_publishers.is_array() && client["protocol"].text() == "stream")
+    if (!remote.stream_publishers.is_array() || client["protocol"].text() != "stream")
       unknown.insert(client["vhost"].text());
   }
   for (ComparedQueue& queue : result.queues) {

@@ -110,7 +110,9 @@ class Planner {
     for (const std::string& warning : warnings) note("left_out", warning);
     defer_bridges();
     plan_.definitions.global_parameters.push_back(plan_.order.record());
-    plan_.definitions.global_parameters.push_back({std::string(moving::kClientsParameter), "true"});
+    if (has_clients(remote_))
+      plan_.definitions.global_parameters.push_back(
+          {std::string(moving::kClientsParameter), "true"});
   }
 
  private:

@@ -307,7 +307,9 @@ Reply open_stream(Call& call) {
     if (result.queues.empty() || result.queues.front().state != ComparedQueue::State::kDone)
       result.obstacles.emplace_back("The copy of the stream is not complete.");
     if (std::ranges::any_of(result.queues, &ComparedQueue::has_stream_publishers))
-      result.obstacles.emplace_back("The stream may still have publishers on RabbitMQ.");
+      result.obstacles.emplace_back(
+          "The stream may still have publishers on RabbitMQ. If you know that none of the clients "
+          "there publishes to it, use force.");
   };
   std::deque<TopologyCommand> commands;
   commands.emplace_back(DeleteGlobalParameter{copied_stream_parameter(vhost, name)});
