@@ -101,6 +101,17 @@ def many_transactions(place):
         place.amqp.call("tx.commit")
 
 
+@with_settings("small transactions on many channels block nobody", TINY_NODE)
+def small_transactions(place):
+    queue = place.tap("unused")
+    with contextlib.suppress(OSError):
+        for channel in range(2, 2040):
+            place.amqp.socket.sendall(codec.method_frame(channel, "channel.open") + codec.method_frame(channel, "tx.select")
+                                      + codec.content_frames(channel, {"routing_key": queue}, {}, bytes(60_000), 131_072))
+    until("the reason in the log", lambda: "so large a transaction" in place.broker.log.read_text())
+    expect_service(place)
+
+
 @with_settings("a transaction that does not fit into memory is refused, and blocks nobody", TINY_NODE)
 def large_transaction(place):
     frames = codec.content_frames(1, {"routing_key": place.tap("unused")}, {}, bytes(MIB), 131_072)
