@@ -20,7 +20,7 @@ from .tap import Check, Parser
 from .unpacked import UnpackFailed
 
 HERE = ROOT / "conformance"
-CACHE = ROOT / "build" / "conformance"
+CACHE = (ROOT / "build" / "conformance").resolve()  # npm refuses a prefix behind a symbolic link.
 AT_ONCE = 3  # So many of a suite's `side_by_side` commands run at a time.
 
 
