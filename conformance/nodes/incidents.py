@@ -166,7 +166,7 @@ def records_without_audit_log():
         first.ctl("mute_finding", "too_few_replicas", "--for", "1h")
         first.ctl("backup", first.directory / "copy")
         until("the records", lambda: records_of(second) == (["too_few_replicas"], 1))
-        second.restart()
+        second.restart_cleanly()
         expect(records_of(second), (["too_few_replicas"], 1))
 
 

@@ -59,7 +59,7 @@ SETTINGS: dict[str, tuple[tuple[str, ...], tuple[str, ...], tuple[Any, ...]]] = 
 # The programs or this file set these in other ways, or they are not of queues that the programs use.
 SET_ELSEWHERE = {"queue-type", "dead-letter-exchange", "dead-letter-routing-key", "ha-mode", "ha-params"}
 NOT_OF_THESE_QUEUES = {"alternate-exchange", "initial-cluster-size", "max-age", "stream-filter-size-bytes",
-                       "stream-max-segment-size-bytes"}
+                       "stream-initial-offset", "stream-max-segment-size-bytes"}
 
 
 class AnyNode:
