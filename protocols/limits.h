@@ -21,9 +21,6 @@ inline constexpr std::size_t kUsualUnreadAnswers = 2 * kMiB;
 // A will, or the arguments of a consumer, queue, exchange or binding. The request needs spare
 // memory.
 inline constexpr std::size_t kUsualKeptField = 4 * kKiB;
-// A transaction, while all open ones take three quarters of the node's memory limit. The connection
-// is closed.
-inline constexpr std::size_t kUsualTransaction = 64 * kKiB;
 // The unfinished frame that a connection may always have. Larger frames [take
 // turns](#large-frames).
 inline constexpr std::size_t kOwnUnfinishedFrame = 256 * kKiB;

@@ -85,14 +85,15 @@ void ClientScope::fail_without_home(const CatalogQueue& queue) {
                      ErrorKind::kNoLeader));
 }
 
-// Large transactions are refused first. A connection may have such a transaction on each channel.
+// Large transactions are refused first. Transactions must not raise an alarm, which would block
+// their commits.
 bool ClientScope::keep(TransactionShare& transaction, std::size_t bytes) {
   OpenTransactions& all = shard().server().limits->open_transactions();
   if (transaction.add(all, bytes)) return true;
   const std::uint64_t budget = all.budget;
-  const std::uint64_t most =
-      all.bytes > budget + budget / 2 ? limit::kUsualTransaction : budget / 4;
-  if (transaction.bytes() * connection().channels().size() <= most) return true;
+  if (transaction.bytes() <= budget / 4 && all.bytes <= budget + budget / 4 &&
+      connection().may_keep(bytes))
+    return true;
   fail_connection(ReplyCode::kResourceError,
                   "the node lacks the memory for so large a transaction");
   return false;
