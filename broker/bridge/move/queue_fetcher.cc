@@ -72,6 +72,7 @@ class QueueFetcher final : public BridgeTask, private SessionListener {
 
  private:
   static constexpr std::size_t kBatchBytes = std::size_t{4} << 20, kLargestBatch = 1000;
+  static constexpr std::chrono::seconds kUntilListed{8};
   static constexpr unsigned kTriesWithSections = 2;
 
   // At any time a queue is due, or is being counted, read or stored.
@@ -88,12 +89,15 @@ class QueueFetcher final : public BridgeTask, private SessionListener {
     // failed delivery of the whole batch. So the messages of that batch are then looked at singly.
     unsigned failed_views = 0;
     std::size_t single_views = 0, plain_batch_size = 1;
-    bool feeds_others = false, expires_messages = false;
+    bool feeds_others = false, expires_messages = false, is_quorum = false;
     // RabbitMQ lists a new client only after some seconds. So of a queue that may have retries,
     // only messages that were counted that long ago are read.
     std::uint64_t ripe = 0;
     Clock::time_point ripe_at{};
     bool needs_ripe = false;
+    // New retries may have taken the place of counted ones that have expired. They are the last
+    // ones, so the last batches wait again after they are read.
+    bool is_batch_unripe = false;
     Clock::time_point read_at{};
     std::vector<Fetched> batch{};
     std::uint64_t epoch = 0;  // Of the batch.
@@ -101,8 +105,9 @@ class QueueFetcher final : public BridgeTask, private SessionListener {
     std::uint64_t length_here = 0;
     bool is_full = false;
 
-    // A retry has to expire where its consumer is.
-    bool delays() const { return feeds_others && expires_messages; }
+    // A retry has to expire where its consumer is. A look at the messages of a quorum queue would
+    // change their order.
+    bool delays() const { return feeds_others && (expires_messages || is_quorum); }
   };
 
   void on_delivery(DeliveryTag /*tag*/, bool /*redelivered*/, MessageRef /*message*/) override {}
@@ -136,7 +141,23 @@ class QueueFetcher final : public BridgeTask, private SessionListener {
     if (due_.empty() || due_.begin()->first > Clock::now()) return;
     Source& queue = *due_.extract(due_.begin()).mapped();
     if (queue.epoch != reader_.epoch()) keep(queue, {});
-    queue.batch.empty() ? count(queue, now) : store(queue);
+    if (queue.batch.empty()) return count(queue, now);
+    queue.is_batch_unripe ? store_unless_awaited(queue) : store(queue);
+  }
+
+  bool is_awaited_there(const Asked& asked) const {
+    return asked.feeds_others && (asked.has_old_clients || consumers_ != 0);
+  }
+
+  void store_unless_awaited(Source& queue) {
+    target_.count(queue.name, [this, &queue](const Asked& asked) {
+      queue.is_batch_unripe = !asked.obstacle.empty();
+      if (is_awaited_there(asked) && queue.epoch == reader_.epoch()) {
+        for (const Fetched& each : queue.batch) reader_.give_back(each.tag);
+        keep(queue, {});
+      }
+      visit_after(queue, queue.is_batch_unripe ? 1s : 0s, asked.obstacle);
+    });
   }
 
   void count(Source& queue, Clock::time_point now) {
@@ -159,11 +180,12 @@ class QueueFetcher final : public BridgeTask, private SessionListener {
     // A quorum queue goes on counting the move's own consumer for a moment.
     if (counts && counts->consumer_count != 0 && asked_at < queue.read_at + 2s)
       return visit_after(queue, 50ms);
+    if (counts && counts->message_count > queue.ready && queue.expires_messages) queue.ripe = 0;
     consumers_ -= queue.consumers;
     queue.ready = counts ? counts->message_count : 0;
     queue.consumers = counts ? counts->consumer_count : 0;
     consumers_ += queue.consumers;
-    if (queue.ripe == 0) queue.ripe_at = asked_at + 10s;
+    if (queue.ripe == 0) queue.ripe_at = asked_at + kUntilListed;
     queue.ripe = queue.ripe == 0 ? queue.ready : std::min(queue.ripe, queue.ready);
     queue.empty_since = queue.empty_since.value_or(asked_at);
     if (queue.ready + queue.consumers != 0) queue.empty_since.reset();
@@ -172,8 +194,9 @@ class QueueFetcher final : public BridgeTask, private SessionListener {
     target_.count(queue.name, [this, &queue](const Asked& asked) {
       if (!asked.obstacle.empty()) return visit_after(queue, idle_pause(), asked.obstacle);
       if (asked.feeds_others && uncounted_ != 0) return visit_after(queue, idle_pause());
-      queue.feeds_others = asked.feeds_others && (asked.has_old_clients || consumers_ != 0);
-      queue.expires_messages |= asked.may_have_retries;
+      queue.feeds_others = is_awaited_there(asked);
+      queue.expires_messages |= asked.has_time_to_live;
+      queue.is_quorum = asked.is_quorum;
       queue.needs_ripe = asked.feeds_others && !queue.feeds_others;
       if (queue.delays() || (queue.needs_ripe && Clock::now() < queue.ripe_at))
         return visit_after(queue, idle_pause());
@@ -234,7 +257,9 @@ class QueueFetcher final : public BridgeTask, private SessionListener {
     queue.ripe -= std::min<std::uint64_t>(queue.ripe, batch.messages.size());
     queue.epoch = reader_.epoch();
     keep(queue, std::move(batch.messages));
-    store(queue);
+    queue.is_batch_unripe =
+        queue.needs_ripe && queue.expires_messages && queue.ready < queue.batch_size;
+    queue.is_batch_unripe ? visit_after(queue, kUntilListed) : store(queue);
   }
 
   void keep(Source& queue, std::vector<Fetched> batch) {

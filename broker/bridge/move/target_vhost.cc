@@ -119,11 +119,10 @@ void TargetVhost::ask(const std::string& name, const std::shared_ptr<QueueCall>&
     const bool has_old_clients =
         shard->catalog().global_parameters().contains(std::string(kClientsParameter));
     const auto answered = [back, feeds_others, has_old_clients,
-                           is_timed = target->settings->message_ttl ||
-                                      target->settings->type ==
-                                          QueueType::kQuorum](const QueueAnswer& answer) {
+                           settings = target->settings](const QueueAnswer& answer) {
       back({answer, answer.status == QueueStatus::kOk ? "" : kUnavailable,
-            feeds_others && answer.consumers == 0, is_timed, has_old_clients});
+            feeds_others && answer.consumers == 0, settings->message_ttl.has_value(),
+            settings->type == QueueType::kQuorum, has_old_clients});
     };
     shard->post(target->id.shard, QueueCallMail{target->id, {.then = answered}, std::move(*call)});
   });

@@ -22,9 +22,8 @@ struct Asked {
   std::string_view obstacle{};
   // Its dead letters may be meant for consumers that are still on RabbitMQ.
   bool feeds_others = false;
-  // It has a time to live, or it is a quorum queue, in which a look at the messages would change
-  // their order.
-  bool may_have_retries = false;
+  bool has_time_to_live = false;
+  bool is_quorum = false;
   bool has_old_clients = false;  // See kClientsParameter.
 };
 

@@ -87,7 +87,7 @@ std::optional<double> messages_to_come(const Row& comparison) {
 
 // While publishers run there is always something to come, so it waits only while that gets less.
 Outcome await_backlog(Context& context) {
-  constexpr int kPatience = 15;
+  constexpr int kPatience = 22;
   double least = std::numeric_limits<double>::max();
   for (int idle = 0;; ++idle) {
     std::this_thread::sleep_for(std::chrono::seconds(1));

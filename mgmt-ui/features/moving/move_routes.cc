@@ -299,21 +299,25 @@ Reply open_stream(Call& call) {
   const OrderPtr order = MoveOrder::in(call.catalog());
   if (!order || !is_held(call, vhost, name))
     return conflict("the publishers of this stream do not wait for a move");
-  const auto narrow = [vhost, name](Comparison& result) {
+  const auto narrow = [vhost, name, is_forced](Comparison& result) {
     std::erase_if(result.queues, [&](const ComparedQueue& each) {
       return each.vhost != vhost || each.name != name;
     });
     result.obstacles.clear();
+    // Force gives up only a copy that cannot go on.
+    if (is_forced &&
+        (result.queues.empty() || result.queues.front().state == ComparedQueue::State::kBlocked))
+      return result.queues.clear();
     if (result.queues.empty() || result.queues.front().state != ComparedQueue::State::kDone)
       result.obstacles.emplace_back("The copy of the stream is not complete.");
-    if (std::ranges::any_of(result.queues, &ComparedQueue::has_stream_publishers))
+    if (!is_forced && std::ranges::any_of(result.queues, &ComparedQueue::has_stream_publishers))
       result.obstacles.emplace_back(
           "The stream may still have publishers on RabbitMQ. If you know that none of the clients "
           "there publishes to it, use force.");
   };
   std::deque<TopologyCommand> commands;
   commands.emplace_back(DeleteGlobalParameter{copied_stream_parameter(vhost, name)});
-  return end_if_safe(call, order, is_forced, std::move(commands), narrow);
+  return end_if_safe(call, order, false, std::move(commands), narrow);
 }
 
 }  // namespace
