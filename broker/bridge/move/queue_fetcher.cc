@@ -95,9 +95,10 @@ class QueueFetcher final : public BridgeTask, private SessionListener {
     std::uint64_t ripe = 0;
     Clock::time_point ripe_at{};
     bool needs_ripe = false;
-    // New retries may have taken the place of counted ones that have expired. They are the last
-    // ones, so the last batches wait again after they are read.
-    bool is_batch_unripe = false;
+    // New retries may have taken the place of counted ones that have expired. So the first and the
+    // last
+    // batches wait again after they are read, and all do while messages are seen to expire.
+    bool is_batch_unripe = false, is_first_ripe = false, is_expiring = false;
     Clock::time_point read_at{};
     std::vector<Fetched> batch{};
     std::uint64_t epoch = 0;  // Of the batch.
@@ -152,6 +153,7 @@ class QueueFetcher final : public BridgeTask, private SessionListener {
   void store_unless_awaited(Source& queue) {
     target_.count(queue.name, [this, &queue](const Asked& asked) {
       queue.is_batch_unripe = !asked.obstacle.empty();
+      queue.read_at = Clock::now();
       if (is_awaited_there(asked) && queue.epoch == reader_.epoch()) {
         for (const Fetched& each : queue.batch) reader_.give_back(each.tag);
         keep(queue, {});
@@ -180,12 +182,17 @@ class QueueFetcher final : public BridgeTask, private SessionListener {
     // A quorum queue goes on counting the move's own consumer for a moment.
     if (counts && counts->consumer_count != 0 && asked_at < queue.read_at + 2s)
       return visit_after(queue, 50ms);
+    if (counts && counts->message_count < queue.ready) queue.is_expiring = true;
     if (counts && counts->message_count > queue.ready && queue.expires_messages) queue.ripe = 0;
     consumers_ -= queue.consumers;
     queue.ready = counts ? counts->message_count : 0;
     queue.consumers = counts ? counts->consumer_count : 0;
     consumers_ += queue.consumers;
-    if (queue.ripe == 0) queue.ripe_at = asked_at + kUntilListed;
+    if (queue.ripe == 0) {
+      queue.ripe_at = asked_at + kUntilListed;
+      queue.is_first_ripe = true;
+      queue.is_expiring = false;
+    }
     queue.ripe = queue.ripe == 0 ? queue.ready : std::min(queue.ripe, queue.ready);
     queue.empty_since = queue.empty_since.value_or(asked_at);
     if (queue.ready + queue.consumers != 0) queue.empty_since.reset();
@@ -257,8 +264,9 @@ class QueueFetcher final : public BridgeTask, private SessionListener {
     queue.ripe -= std::min<std::uint64_t>(queue.ripe, batch.messages.size());
     queue.epoch = reader_.epoch();
     keep(queue, std::move(batch.messages));
-    queue.is_batch_unripe =
-        queue.needs_ripe && queue.expires_messages && queue.ready < queue.batch_size;
+    queue.is_batch_unripe = queue.needs_ripe && queue.expires_messages &&
+                            (std::exchange(queue.is_first_ripe, false) || queue.is_expiring ||
+                             queue.ready < queue.batch_size);
     queue.is_batch_unripe ? visit_after(queue, kUntilListed) : store(queue);
   }
 
@@ -284,6 +292,7 @@ class QueueFetcher final : public BridgeTask, private SessionListener {
 
   void stored(Source& queue, const Stored& result) {
     --storing_;
+    queue.read_at = Clock::now();
     std::vector<Fetched> rest;
     for (std::size_t n = 0; n != queue.batch.size() && queue.epoch == reader_.epoch(); ++n) {
       const Fetched& each = queue.batch[n];

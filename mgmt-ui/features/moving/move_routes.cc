@@ -300,6 +300,8 @@ Reply open_stream(Call& call) {
   if (!order || !is_held(call, vhost, name))
     return conflict("the publishers of this stream do not wait for a move");
   const auto narrow = [vhost, name, is_forced](Comparison& result) {
+    if (result.queues.empty() && !result.obstacles.empty()) return;  // RabbitMQ has not answered.
+
     std::erase_if(result.queues, [&](const ComparedQueue& each) {
       return each.vhost != vhost || each.name != name;
     });
