@@ -2,6 +2,7 @@
 
 #include <isa-l/crc.h>
 
+#include "amqp/properties.h"
 #include "broker/bridge/move/copied_chunk.h"
 #include "broker/bridge/move/fetched_message.h"
 #include "broker/bridge/move/stream_session.h"
@@ -50,6 +51,7 @@ void read_everything(std::string_view bytes) {
   }
   if (const MessageRef view = read_view(bytes); view && is_view_of(*view, *view))
     with_view(*view, *view);
+  if (!amqp::decode_content_header(bytes)) return;  // ClientSession refuses such a header.
   if (MessageRef stored = in_stored_form(MessageBuilder("", "", bytes, 0, false, {}).finish()))
     with_sections_of_headers(std::move(stored));
 }
