@@ -77,6 +77,17 @@ def fill_stream():
         client.await_confirms([8001])
 
 
+def fill_segments():
+    """Some of these ids and offsets are the first change of a segment, which RabbitMQ stores in another way."""
+    with stream_client(old) as client:
+        expect(client.create("segments", stream_max_segment_size_bytes=50_000), Code.OK)
+        for number in range(20):
+            client.declare("segments", f"name{number}", number)
+            client.publish([amqp_data(bytes(60_000))], 1, number)
+            if number % 2:
+                client.store("segments", f"name{number}", number)
+
+
 def read_stream(broker, start):
     """Returns the time and the message at each offset."""
     with stream_client(broker) as client:
@@ -95,13 +106,14 @@ def state_of(queue):
 
 fill_queues()
 fill_stream()
+fill_segments()
 publisher, worker = Publisher(old), Worker(old)
 
 
 @check("a dry run names what differs, and changes neither broker")
 def dry_run():
     notes = {each["kind"]: each["subjects"] for each in node.ctl_json("move_from_rabbitmq", URL, "--dry-run")["notes"]}
-    expect((notes["streams"], notes["grants"]), (["events (/)"], ["shop"]))
+    expect((sorted(notes["streams"]), notes["grants"]), (["events (/)", "segments (/)"], ["shop"]))
     expect(notes.get("unsupported_plugins"), None if root else ["rabbitmq_top"])
     expect((node.get("/queues"), old.api("GET", "/permissions/shop/guest")[0]), ([], 404))
 
@@ -172,6 +184,8 @@ def stream():
     with stream_client(node) as client:
         until("a leader", lambda: client.stored("events", "reader") == 7901, 0.1)
         expect([client.sequence("events", name) for name in ("early", "writer")], [77, 8002])
+        expect([client.sequence("segments", f"name{n}") for n in range(20)], [1] * 20)
+        expect([client.stored("segments", f"name{n}") for n in range(1, 20, 2)], list(range(1, 20, 2)))
         original = read_stream(old, 5000)
         assert all(read_stream(each, 5000) == original for each in new.nodes)
         client.declare("events", "writer")

@@ -24,7 +24,8 @@ void read_with_checksum(std::string chunk) {
   amqp::Encoder(checksum).u32(
       crc32_gzip_refl(0, reinterpret_cast<const unsigned char*>(entries.data()), entries.size()));
   CopyEntries part;
-  if (!add_chunk(chunk.replace(kChecksumAt, 4, checksum), part)) return;
+  KnownOffsets known;
+  if (!add_chunk(chunk.replace(kChecksumAt, 4, checksum), part, known)) return;
   QueuePosition free = 0;
   for (const StreamMessage& run : part.entries) {
     check(run.first() >= free && run.offset < part.next, "the runs ascend within their part");

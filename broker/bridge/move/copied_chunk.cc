@@ -94,8 +94,6 @@ bool read_runs(const StoredChunk& chunk, CopyEntries& into) {
   return next == chunk.first + chunk.offsets;
 }
 
-// The older values in a segment's first chunk matter only if earlier chunks are gone. Otherwise
-// they would undo what a consumer has stored here since it has moved.
 bool read_contents(const StoredChunk& chunk, CopyEntries& into) {
   if (chunk.kind == ChunkKind::kMessages)
     return read_runs(chunk, into) && read_tracking(chunk.trailer, into);
@@ -103,26 +101,45 @@ bool read_contents(const StoredChunk& chunk, CopyEntries& into) {
   const auto entry = stream_protocol::take_entry(entries);
   if (!entry) return false;
   if (chunk.kind == ChunkKind::kNewTracking) return read_tracking(entry->data, into);
-  if (chunk.first == into.from) return true;
   const auto tracking = without_chunk_ids(entry->data);
   return tracking && read_tracking(*tracking, into);
 }
 
 }  // namespace
 
+KnownOffsets::KnownOffsets(const std::vector<TrackedValue>& of_copy) {
+  for (const auto& [name, value] : of_copy) by_name_[name] = {value};
+}
+
+bool KnownOffsets::is_news(const TrackedValue& offset) const {
+  const auto found = by_name_.find(offset.name);
+  if (found == by_name_.end()) return true;
+  return found->second.is_of_source ? offset.value != found->second.value
+                                    : offset.value > found->second.value;
+}
+
+void KnownOffsets::note(const TrackedValue& offset) {
+  if (by_name_.size() > StreamTracking::kMostNames) by_name_.erase(by_name_.begin());
+  by_name_[offset.name] = {offset.value, true};
+}
+
 bool has_later_messages(std::string_view chunk, QueuePosition end, std::uint64_t time) {
   const auto read = read_chunk(chunk);
   return read && read->kind == ChunkKind::kMessages && read->first < end && read->time > time;
 }
 
-bool add_chunk(std::string_view chunk, CopyEntries& part) {
+bool add_chunk(std::string_view chunk, CopyEntries& part, KnownOffsets& known) {
   const auto read = read_chunk(chunk);
   CopyEntries more{.from = part.next};
   if (read && read->first + read->offsets <= part.next) return true;
   if (!read || !read_contents(*read, more)) return false;
   part.next = read->first + read->offsets;
   std::ranges::move(more.entries, std::back_inserter(part.entries));
-  std::ranges::move(more.offsets, std::back_inserter(part.offsets));
+  for (const TrackedValue& offset : more.offsets) {
+    if (read->kind != ChunkKind::kAllTracking || known.is_news(offset))
+      part.offsets.push_back(offset);
+    known.note(offset);
+  }
   std::ranges::move(more.publishers, std::back_inserter(part.publishers));
   return true;
 }

@@ -55,7 +55,8 @@ class StreamCopy final : public BridgeTask, private SessionListener {
       return source_.session()->fail(
           "the stream on RabbitMQ has been replaced; delete its copy and start the move again");
     needs_chunk_ = false;
-    if (!add_chunk(chunk->body(), part_)) return source_.session()->fail("a chunk is damaged");
+    if (!add_chunk(chunk->body(), part_, offsets_))
+      return source_.session()->fail("a chunk is damaged");
     if (!part_.entries.empty()) newest_time_ = std::max(newest_time_, part_.entries.back().time);
     if (part_.from != part_.next) part_bytes_ += chunk->size();
     source_.session()->acknowledge(tag, false);
@@ -86,17 +87,26 @@ class StreamCopy final : public BridgeTask, private SessionListener {
       const auto copied = asked.answer.stream ? asked.answer.stream->value : std::nullopt;
       if (knows_place_ && copied == next) return needs_chunk_ ? void() : note_success();
       if (source_.session()) source_.session()->fail("the copy begins again");
-      knows_place_ = copied.has_value();
+      knows_place_ = false;
       newest_time_ = copied ? asked.answer.stream->time : 0;
       probed_at_ = complete_at_ = std::nullopt;
       part_ = {copied.value_or(0), copied.value_or(0)};
       part_bytes_ = 0;
-      if (copied) return;
+      if (copied) return learn_offsets();
       retry_at_ = Clock::now() + kPause;
       const bool has_diverged = asked.answer.status == QueueStatus::kNotEmpty;
       note_failure(has_diverged ? "the stream on Coney has other messages at these offsets; let "
                                   "its consumers finish on RabbitMQ, and delete it there"
                                 : asked.obstacle);
+    });
+  }
+
+  void learn_offsets() {
+    is_storing_ = true;
+    target_.inspect(plan_.name, [this](const Asked& asked) {
+      is_storing_ = false;
+      knows_place_ = asked.answer.stream != nullptr;
+      if (knows_place_) offsets_ = KnownOffsets(asked.answer.stream->offsets);
     });
   }
 
@@ -116,6 +126,7 @@ class StreamCopy final : public BridgeTask, private SessionListener {
                     *this};
   TargetVhost target_{context_, plan_.vhost};
   CopyEntries part_;  // It follows the part that is being stored.
+  KnownOffsets offsets_;
   std::uint64_t newest_time_ = 0;
   std::size_t part_bytes_ = 0;
   bool knows_place_ = false, is_storing_ = false, needs_chunk_ = false, has_ended_ = false;

@@ -85,6 +85,11 @@ void TargetVhost::count(const std::string& queue, const std::function<void(const
   ask(queue, std::make_shared<QueueCall>(StatusCall{}), then);
 }
 
+void TargetVhost::inspect(const std::string& stream,
+                          const std::function<void(const Asked&)>& then) {
+  ask(stream, std::make_shared<QueueCall>(StreamCall{InspectStream{}}), then);
+}
+
 void TargetVhost::copy(const std::string& stream, CopyEntries part,
                        const std::function<void(const Asked&)>& then) {
   ask(stream, std::make_shared<QueueCall>(StreamCall{std::move(part)}), then);

@@ -37,6 +37,7 @@ class TargetVhost {
   void store(const std::string& queue, std::vector<MessageRef> messages, Transfer marks,
              const std::function<void(const Stored&)>& then);
   void count(const std::string& queue, const std::function<void(const Asked&)>& then);
+  void inspect(const std::string& stream, const std::function<void(const Asked&)>& then);
   void copy(const std::string& stream, CopyEntries part,
             const std::function<void(const Asked&)>& then);
 
