@@ -106,8 +106,9 @@ def small_transactions(place):
     queue = place.tap("unused")
     with contextlib.suppress(OSError):
         for channel in range(2, 2040):
-            place.amqp.socket.sendall(codec.method_frame(channel, "channel.open") + codec.method_frame(channel, "tx.select")
-                                      + codec.content_frames(channel, {"routing_key": queue}, {}, bytes(60_000), 131_072))
+            opening = codec.method_frame(channel, "channel.open") + codec.method_frame(channel, "tx.select")
+            message = codec.content_frames(channel, {"routing_key": queue}, {}, bytes(60_000), 131_072)
+            place.amqp.socket.sendall(opening + message)
     until("the reason in the log", lambda: "so large a transaction" in place.broker.log.read_text())
     expect_service(place)
 

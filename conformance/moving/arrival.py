@@ -134,7 +134,8 @@ def late_client():
         return new.api("GET", "/global-parameters/coney.move_in.clients")[0] == 200
 
     with Broker() as old, Broker() as new:
-        old.api("PUT", "/queues/%2F/retry", {"durable": True, "arguments": {**fails_into("own"), "x-message-ttl": 3000}})
+        arguments = {**fails_into("own"), "x-message-ttl": 3000}
+        old.api("PUT", "/queues/%2F/retry", {"durable": True, "arguments": arguments})
         new.ctl("move_from_rabbitmq", url_of(old), "--no-wait")
         assert not has_clients()
         with channel_of(old) as there:
