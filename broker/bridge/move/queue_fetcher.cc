@@ -96,8 +96,7 @@ class QueueFetcher final : public BridgeTask, private SessionListener {
     Clock::time_point ripe_at{};
     bool needs_ripe = false;
     // New retries may have taken the place of counted ones that have expired. So the first and the
-    // last
-    // batches wait again after they are read, and all do while messages are seen to expire.
+    // last batches wait again after they are read, as does each batch that follows an expiry.
     bool is_batch_unripe = false, is_first_ripe = false, is_expiring = false;
     Clock::time_point read_at{};
     std::vector<Fetched> batch{};
@@ -264,9 +263,10 @@ class QueueFetcher final : public BridgeTask, private SessionListener {
     queue.ripe -= std::min<std::uint64_t>(queue.ripe, batch.messages.size());
     queue.epoch = reader_.epoch();
     keep(queue, std::move(batch.messages));
-    queue.is_batch_unripe = queue.needs_ripe && queue.expires_messages &&
-                            (std::exchange(queue.is_first_ripe, false) || queue.is_expiring ||
-                             queue.ready < queue.batch_size);
+    queue.is_batch_unripe =
+        queue.needs_ripe && queue.expires_messages &&
+        (std::exchange(queue.is_first_ripe, false) || std::exchange(queue.is_expiring, false) ||
+         queue.ready < queue.batch_size);
     queue.is_batch_unripe ? visit_after(queue, kUntilListed) : store(queue);
   }
 
