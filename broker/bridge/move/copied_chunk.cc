@@ -113,14 +113,14 @@ KnownOffsets::KnownOffsets(const std::vector<TrackedValue>& of_copy) {
 
 bool KnownOffsets::is_news(const TrackedValue& offset) const {
   const auto found = by_name_.find(offset.name);
-  if (found == by_name_.end()) return true;
+  if (found == by_name_.end()) return by_name_.size() < StreamTracking::kMostNames;
   return found->second.is_of_source ? offset.value != found->second.value
                                     : offset.value > found->second.value;
 }
 
 void KnownOffsets::note(const TrackedValue& offset) {
-  if (by_name_.size() > StreamTracking::kMostNames) by_name_.erase(by_name_.begin());
-  by_name_[offset.name] = {offset.value, true};
+  if (by_name_.size() < StreamTracking::kMostNames || by_name_.contains(offset.name))
+    by_name_[offset.name] = {offset.value, true};
 }
 
 bool has_later_messages(std::string_view chunk, QueuePosition end, std::uint64_t time) {
