@@ -108,6 +108,15 @@ void open_other_protocols(Plan& plan) {
   add_listener(plan, "stomp", 61613);
 }
 
+void mix_everything(Plan& plan, Dice& dice, unsigned excluded) {
+  plan.has_streams = true;
+  add_listener(plan, "stream", 5552);
+  add_steps(plan, dice, stream_activities().first(1), 1, excluded);
+  add_steps(plan, dice, stream_activities(), dice.between(1, 4), excluded);
+  for (const auto table : {transfer_activities(), scarcity_activities(), backup_activities()})
+    add_steps(plan, dice, table, dice.below(2), excluded);
+}
+
 // These steps come on top of the others, which are the same as in a run with AMQP 0-9-1 alone.
 void mix_protocols(Plan& plan, Dice& dice, unsigned excluded) {
   open_other_protocols(plan);
@@ -117,11 +126,12 @@ void mix_protocols(Plan& plan, Dice& dice, unsigned excluded) {
   }
   add_steps(plan, dice, mqtt_activities(), dice.between(2, 6), excluded);
   add_steps(plan, dice, amqp10_activities(), dice.between(1, 2), excluded);
+  if ((excluded & Activity::kIsFault) == 0 && dice.one_in(2)) mix_everything(plan, dice, excluded);
 }
 
 // The faults and the operator stay and get more steps, but only a few of the other clients stay.
 void add_stream_clients(Plan& plan, Dice& dice, unsigned excluded) {
-  plan.has_streams = true;
+  plan.has_streams = plan.favours_streams = true;
   open_other_protocols(plan);
   add_listener(plan, "stream", 5552);
   plan.common_type = QueueType::kStream;

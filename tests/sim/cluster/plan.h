@@ -88,6 +88,7 @@ struct Plan {
   Time longest_fault{};           // how long one fault may last
   bool is_mixed = false;          // The nodes and the clients also speak the other protocols.
   bool has_streams = false;       // There are clients of the stream protocol, too.
+  bool favours_streams = false;   // They do most of the work.
   QueueType session_queue_type = QueueType::kClassic;  // of MQTT's persistent sessions
   std::uint64_t system_seed = 0, setup_seed = 0, audit_seed = 0;
   std::vector<Step> steps;

@@ -51,7 +51,7 @@ void print_shrunk(std::uint64_t seed, const Plan& plan, const Outcome& outcome) 
   std::vector<std::size_t> numbers;
   for (const Step& step : smallest.steps) numbers.push_back(step.number);
   fmt::print("{} of its {} steps are enough: coney-sim cluster {}--seed {} --steps {}\n",
-             numbers.size(), plan.steps.size(), plan.has_streams ? "--streams " : "", seed,
+             numbers.size(), plan.steps.size(), plan.favours_streams ? "--streams " : "", seed,
              fmt::join(numbers, ","));
   Child(smallest, Verbosity::kSteps).finish();
 }

@@ -238,19 +238,29 @@ void add_shovel(World& world, Dice& dice, Queue& source) {
   const CommandResult set =
       world.any_node(dice).control({"set_parameter", "shovel", source.name, to_json(shovel)});
   if (!set) violate(11, "a shovel is refused: {}", set.errors);
+  if (!source.is_stream()) return;
+  // The shovel begins at the stream's end, and learns from a message where that is.
+  sleep(3s);
+  world.attempt(world.nodes.front(), [&](Client& client) {
+    Publisher publisher(world, client);
+    publisher.publish(route_to(source), {});
+    publisher.await_confirms();
+  });
+  sleep(1s);
 }
 
 void add_topology(World& world, Dice& dice) {
   Client client(world.any_node(dice));
   const Odds odds{pick(dice, {0U, 4U, 10U, 20U}), world.plan.common_key};
   Route fanout{"spread", "a.b"}, relayed{"later", "a.b", {}, true};
-  for (std::uint64_t n = 1, count = dice.between(1, world.plan.has_streams ? 2 : 5); n <= count;
+  for (std::uint64_t n = 1, count = dice.between(1, world.plan.favours_streams ? 2 : 5); n <= count;
        ++n) {
     Queue& queue = add_queue(world, dice, fmt::format("q{}", n), odds, Role::kSource);
     world.routes.push_back(route_to(queue));
     if (queue.settings.has("dead-letter-exchange"))
       add_dead_letter_queues(world, dice, client, queue);
-    if (!queue.is_stream() && dice.one_in(12)) add_shovel(world, dice, queue);
+    if ((!queue.is_stream() || world.plan.has_streams) && dice.one_in(12))
+      add_shovel(world, dice, queue);
     if (dice.one_in(2)) fanout.queues.push_back(&queue);
     const bool may_refuse = queue.settings.has("overflow");
     if (!may_refuse && dice.one_in(8)) relayed.queues.push_back(&queue);

@@ -5,6 +5,8 @@
 #include "persistence/directory/data_directory.h"
 #include "tests/sim/cluster/activities/claim.h"
 #include "tests/sim/cluster/checks/listing.h"
+#include "tests/sim/cluster/protocols/mqtt_checks.h"
+#include "tests/sim/cluster/protocols/mqtt_client.h"
 #include "tests/sim/cluster/streams/stream_checks.h"
 
 namespace coney::sim::cluster {
@@ -143,11 +145,47 @@ void check_spares(World& world, const Spares& spares, const std::vector<Queue*>&
   }
 }
 
+// A device whose handshake is open in the backup. As if it had completed the handshake since, it
+// sends the same value with the same packet id to the restored broker.
+class Meter {
+ public:
+  Meter(World& world, Dice& dice, Node& node) : connect_(lasting_client(dice, "meter")) {
+    try {
+      MqttClient& client = client_.emplace(node, connect_, nullptr, 2s);
+      client.releases_by_itself = false;
+      client.publish(reading());
+      client.serve(now() + 1s, [&] { return client.state().unanswered.empty(); });
+    } catch (const Closed& closed) {
+      world.judge(closed, now() - 3s, nullptr);
+    }
+  }
+
+  void go_on_at(Node& restored) const try {
+    MqttClient client(restored, connect_);
+    bool has_come = false;
+    client.on_message = [&](const mqtt::Publish&) { has_come = true; };
+    client.subscribe(connect_.client_id, 1);
+    client.publish(reading());
+    if (!client.serve(now() + 20s, [&] { return has_come; }))
+      violate(16, "the restored broker drops a new message with QoS 2");
+  } catch (const Closed& closed) {
+    violate(7, "the restored broker refuses an MQTT client: {}", closed.text);
+  }
+
+ private:
+  mqtt::Publish reading() const { return {connect_.client_id, "on", 2}; }
+
+  const mqtt::Connect connect_;
+  std::optional<MqttClient> client_;
+};
+
 void back_up_and_restore(World& world, Dice& dice) {
   Node& node = world.any_node(dice);
   // The shovels of a restored node would take messages from the cluster.
   if (!node.is_up() || world.old_broker || std::ranges::any_of(world.queues, &Queue::shovelled_to))
     return;
+  std::optional<Meter> meter;
+  if (world.plan.is_mixed) meter.emplace(world, dice, node);
   const bool is_calm = world.is_calm_since(now()), is_of_cluster = !dice.one_in(3);
   // The list is empty if a fault meets the request.
   Listing listing = is_calm ? list_queues(node).value_or(Listing()) : Listing();
@@ -158,6 +196,7 @@ void back_up_and_restore(World& world, Dice& dice) {
   const Spares spares = start_spares(world, dice, node, backup);
   check_spares(world, spares,
                queues_in_backup(world, is_of_cluster ? nullptr : &node, listing, began), began);
+  if (meter) meter->go_on_at(*spares.back());
   for (Node* spare : spares) spare->stop();
 }
 

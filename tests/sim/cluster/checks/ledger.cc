@@ -208,7 +208,8 @@ const Queue* Ledger::loser(const Queue& queue, MessageId id) const {
   const Message& message = messages_[id];
   const auto found = queue.copies.find(id);
   const Copy copy = found == queue.copies.end() ? Copy{} : found->second;
-  if (copy.is_acked || is_excused(queue, message)) return nullptr;
+  const bool stays_for_shovel = queue.is_stream() && queue.shovelled_to;
+  if ((copy.is_acked && !stays_for_shovel) || is_excused(queue, message)) return nullptr;
   if (queue.moved_to && !loser(*queue.moved_to, id)) return nullptr;
   const bool may_be_dead = copy.is_rejected || may_have_dropped(queue, message) ||
                            message.expires || copy.deliveries >= kNearDefaultDeliveryLimit;

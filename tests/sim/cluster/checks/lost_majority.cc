@@ -9,6 +9,7 @@
 #include "tests/sim/cluster/consumer.h"
 #include "tests/sim/cluster/publisher.h"
 #include "tests/sim/cluster/setup.h"
+#include "tests/sim/cluster/streams/stream_reader.h"
 
 namespace coney::sim::cluster {
 namespace {
@@ -53,8 +54,7 @@ void publish_doomed(World& world, Node& node, Queue& queue, int count, std::size
 
 // The copy is probably unfinished when this returns.
 void await_copy(Dice& dice, const Node& node, const Queue& queue) {
-  becomes_true(
-      20s, [&] { return node.last_copy().find(queue.name) != std::string::npos; }, 1ms);
+  becomes_true(20s, [&] { return node.last_copy().find(queue.name) != std::string::npos; }, 1ms);
   sleep(os::draw(dice, 0ms, 30ms));
 }
 
@@ -97,9 +97,26 @@ void lose_victims(Dice& dice, const Cast& cast, std::optional<Cuts>& cuts) {
   for (Node* node : returning) node->start();
 }
 
+// A reader of the stream protocol, which keeps its own place.
+void read_through_takeover(World& world, Node& node, Queue& stream, const bool& is_over) try {
+  StreamClient client(world, node);
+  StreamReader reader(world, stream);
+  const StreamClient::LinkId link = reader.subscribe(client, 10'000);
+  while (!is_over) client.serve(now() + 200ms);
+  if (client.has_link(link) && !reader.has_seen(stream.offsets.rbegin()->second))
+    violate(16, "a reader of {} skips messages after the takeover", stream.name);
+} catch (const Closed& closed) {
+  violate(8, "a reader of {} does not outlast the takeover: {}", stream.name, closed.text);
+}
+
 // A consumer acknowledges lost messages late, which must not remove any of the new ones.
-void outlast(World& world, Dice& dice, const Cast& cast, Queue& queue, Client& client) {
-  Consumer consumer(world, client, queue, {.prefetch = 1000});
+void outlast(World& world, Dice& dice, const Cast& cast, Queue& queue, Client& client,
+             bool has_reader) {
+  std::optional<Consumer> subscribed;
+  const auto subscribe = [&] {
+    subscribed.emplace(world, client, queue, ConsumerOptions{.prefetch = 1000});
+  };
+  if (!has_reader) subscribe();
   std::optional<Cuts> cuts(std::in_place);
   const bool grows = !queue.is_stream() && dice.one_in(3);
   if (grows) {
@@ -119,8 +136,10 @@ void outlast(World& world, Dice& dice, const Cast& cast, Queue& queue, Client& c
     cast.survivor.start();
   }
   client.serve(now() + 20s);
-  const std::size_t held = consumer.unsettled();
+  const std::size_t held = has_reader ? 0 : subscribed->unsettled();
   probe_all(world, {&queue});
+  if (has_reader) subscribe();
+  Consumer& consumer = *subscribed;
   if (!client.serve(now() + 3s, [&] { return consumer.unsettled() > held; }))
     violate(8, "a consumer of {} gets no messages after the takeover", queue.name);
   // The audit expects the messages that the survivor had.
@@ -142,10 +161,20 @@ void lose_majority_of_queues(World& world, Dice& dice) {
   const Queues others = surviving_queues(world, cast.victims);
   Queue& queue = add_exposed_queue(world, dice, cast);
   queue.has_lost_majority = true;
-  const auto session = [&](Client& client) { outlast(world, dice, cast, queue, client); };
+  const bool has_reader = world.plan.has_streams && queue.is_stream();
+  bool is_over = false;
+  os::Thread& reader = World::start_thread("reader", [&] {
+    if (has_reader) read_through_takeover(world, cast.bystander, queue, is_over);
+  });
+  const auto session = [&](Client& client) {
+    outlast(world, dice, cast, queue, client, has_reader);
+  };
   if (!world.attempt(cast.bystander, session))
     violate(8, "a consumer of {} does not outlast the takeover", queue.name);
   probe_all(world, others);
+  sleep(2s);
+  is_over = true;
+  World::join(reader);
 }
 
 }  // namespace coney::sim::cluster

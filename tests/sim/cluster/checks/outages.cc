@@ -76,6 +76,7 @@ void probe_with_nodes_down(World& world, Dice& dice) {
     Node* const node = unclaimed_node(world, dice);
     if (!node) continue;
     claims.emplace_back(world, *node);
+    const auto viewer = down.empty() ? watch_probes(world, *node) : nullptr;
     note("cuts the power of {}", node->name());
     node->cut_power();
     down.insert(node->name());
@@ -96,6 +97,7 @@ void probe_with_nodes_down(World& world, Dice& dice) {
       queues.push_back(&declare_another_queue(world, dice, node, QueueType::kQuorum));
   }
   probe_all(world, queues);
+  probe_mqtt(world);
 }
 
 // The first start shows how long a start takes, so that SIGTERM can hit any part of a later one.

@@ -41,7 +41,6 @@ class Takeovers {
                                              is_impatient ? std::optional<Time>(2s) : std::nullopt);
       newest_->subscribe(connect_.client_id, pick(dice, {0, 1, 1, 2}));
     } catch (const Closed& closed) {
-      if (node.stalled.last_held() >= began) late_readers_.push_back(&node);
       judge(closed, began);
     }
   }
@@ -64,10 +63,9 @@ class Takeovers {
     newest_.reset();
     // The others end the sessions of a node that they have given up after a minute.
     const bool may_be_given_up = now() > connected_at_ + 55s && !world_.is_calm_since(began);
-    // To a stalled node an abandoned CONNECT is new at the moment at which it reads it.
-    const bool may_be_overtaken = std::ranges::any_of(late_readers_, [this](const Node* node) {
-      return node->stalled.last_held() + 10s > connected_at_;
-    });
+    // A single node that was stalled reads both CONNECT packets at once.
+    const bool may_be_overtaken =
+        world_.nodes.size() == 1 && world_.nodes.front().stalled.last_held() + 10s > connected_at_;
     if (closed.code == mqtt::kTakenOver && !may_be_given_up && !may_be_overtaken) {
       violate(9, "the newest connection of {} is taken over", connect_.client_id);
     }
@@ -109,7 +107,6 @@ class Takeovers {
   std::unique_ptr<MqttClient> newest_;  // It is null if the last attempt has failed or ended.
   std::vector<std::unique_ptr<MqttClient>> older_;
   std::optional<unsigned> checked_after_;  // So many disturbances had happened at the last check.
-  std::vector<const Node*> late_readers_;
   Time connected_at_{};
   std::set<std::string> echoed_;
 };

@@ -54,7 +54,9 @@ class ExactlyOnce {
   void send(Dice& dice) {
     sends_until_ = std::max(world_.busy_until, now() + 2s);
     const auto goes_on = [this] { return now() < sends_until_ || sent_.in_flight() != 0; };
-    const auto open = [this](Node& node) {
+    const auto open = [&](Node& node) {
+      if (!sent_.unanswered.empty() && !has_had_burst_ && dice.one_in(3))
+        let_another_send(dice, node);
       return std::make_unique<MqttClient>(node, sender_, &sent_);
     };
     run_sessions(world_, dice, nullptr, goes_on, open, [&](MqttClient& client) {
@@ -69,6 +71,17 @@ class ExactlyOnce {
         client.serve(now() + os::draw(dice, 0s, longest_pause_));
       }
     });
+  }
+
+  void let_another_send(Dice& dice, Node& node) {
+    has_had_burst_ = true;
+    MqttClient other(node, passing_client(world_, dice, "other"));
+    for (int n = 0;
+         n != 300 && other.serve(now() + 1s, [&] { return other.state().in_flight() < 50; }); ++n) {
+      other.publish({topic(), std::to_string(letters_.size()), 2});
+      letters_.emplace_back();
+    }
+    other.serve(now() + 1s);
   }
 
   void send_some(Dice& dice, MqttClient& client) {
@@ -144,7 +157,7 @@ class ExactlyOnce {
   MqttState sent_, received_;
   std::vector<Letter> letters_;  // A message's payload is its index.
   Time sends_until_{};
-  bool is_subscribed_ = false, is_finished_ = false;
+  bool is_subscribed_ = false, is_finished_ = false, has_had_burst_ = false;
 };
 
 }  // namespace

@@ -18,6 +18,8 @@ constexpr Activity kMqttActivities[] = {
     {"leave wills", 2, Activity::kLingers, leave_wills},
     {"retain messages", 2, Activity::kLingers, retain_messages},
     {"race retained messages", 2, Activity::kLingers, race_retained_messages},
+    {"stay with a short expiry", 2, Activity::kLingers, stay_with_short_expiry},
+    {"fetch many retained messages", 1, Activity::kLingers, fetch_many_retained},
     {"lose the node of a will", 1, kFaultInCluster, lose_node_of_will},
     {"cut off a bystander", 1, kFaultInCluster, cut_off_bystander},
     {"cut off a retainer", 2, kFaultInCluster, cut_off_retainer},
@@ -41,6 +43,9 @@ void probe_node(World& world, Dice& dice, Node& node) try {
   MqttClient client(node, connect, nullptr, 3s);
   bool has_come = false;
   client.on_message = [&](const mqtt::Publish&) { has_come = true; };
+  client.on_answer = [&](const mqtt::Publish&, bool is_accepted) {
+    if (!is_accepted) violate(7, "{} refuses an MQTT message", node.name());
+  };
   client.subscribe(connect.client_id, 1);
   client.publish({connect.client_id, "probe", pick(dice, {1, 2}), true});
   client.publish({connect.client_id, "", 1, true});
@@ -61,7 +66,20 @@ std::span<const Activity> mqtt_activities() {
 void probe_mqtt(World& world) {
   if (!world.plan.is_mixed) return;
   Dice dice(static_cast<std::uint64_t>(now().count()));
-  for (Node& node : world.nodes) probe_node(world, dice, node);
+  for (Node& node : world.nodes) {
+    if (node.process()) probe_node(world, dice, node);
+  }
+}
+
+std::unique_ptr<Connection> watch_probes(World& world, Node& node) try {
+  if (!world.plan.is_mixed) return nullptr;
+  Dice dice(static_cast<std::uint64_t>(now().count()));
+  auto client = std::make_unique<MqttClient>(node, passing_client(world, dice, "viewer"));
+  client->subscribe("+", 0);
+  return client;
+} catch (const Closed& closed) {
+  world.judge(closed, now(), nullptr);
+  return nullptr;
 }
 
 mqtt::Connect passing_client(World& world, Dice& dice, std::string_view kind) {

@@ -9,8 +9,11 @@ namespace coney::sim::cluster {
 
 namespace mqtt = coney::client::mqtt;
 
-// Guarantee 7: in a mixed run, a client of every node connects, subscribes and gets its message.
+// Guarantee 7: in a mixed run, a client of every running node connects, subscribes and gets its
+// message.
 void probe_mqtt(World& world);
+// Every probe's messages also go to this client, which is promised nothing.
+std::unique_ptr<Connection> watch_probes(World& world, Node& node);
 
 // The rows of mqtt_activities().
 void keep_session(World& world, Dice& dice);
@@ -25,6 +28,8 @@ void cut_off_bystander(World& world, Dice& dice);
 void retain_messages(World& world, Dice& dice);
 void race_retained_messages(World& world, Dice& dice);
 void cut_off_retainer(World& world, Dice& dice);
+void stay_with_short_expiry(World& world, Dice& dice);
+void fetch_many_retained(World& world, Dice& dice);
 
 // A new client of either version, whose session ends with its connection. Its queues have to be
 // gone in the end.

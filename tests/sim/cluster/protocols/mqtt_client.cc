@@ -118,7 +118,7 @@ void MqttClient::take_answer(const mqtt::Packet& packet) {
   const bool is_accepted = packet.reason < mqtt::kFirstError;
   if (is_accepted && message.qos == 2) {
     state_.released.push_back(packet.id);
-    protocol_.acknowledge(mqtt::Type::kPubrel, packet.id);
+    if (releases_by_itself) protocol_.acknowledge(mqtt::Type::kPubrel, packet.id);
   }
   if (on_answer) on_answer(message, is_accepted);
 }

@@ -44,6 +44,7 @@ class MqttClient final : public Connection {
   // These must not wait. A QoS 2 message whose packet id is not released yet is not passed on.
   std::function<void(const mqtt::Publish&)> on_message;
   std::function<void(const mqtt::Publish&, bool is_accepted)> on_answer;
+  bool releases_by_itself = true;
   bool acks_by_itself = true;  // This concerns only QoS 1.
 
  private:

@@ -18,7 +18,9 @@ ProtocolChoice::ProtocolChoice(World& world, const Dice& dice, std::initializer_
 ProtocolChoice ProtocolChoice::to_publish(World& world, const Dice& dice, Route& route) {
   using enum Kind;
   // MQTT has no filter values.
-  if (route.is_relayed || world.plan.has_streams) return any_but_mqtt(world, dice);
+  if (route.is_relayed ||
+      (world.plan.has_streams && std::ranges::any_of(route.queues, &Queue::is_stream)))
+    return any_but_mqtt(world, dice);
   const ProtocolChoice choice(world, dice,
                               {kAmqp, kAmqp10, kAmqp10, kAmqp10, kStomp, kMqtt311, kMqtt5, kMqtt5});
   if (choice.is_mqtt()) route.exchange = "amq.topic";

@@ -16,10 +16,13 @@ constexpr Value kNoMessage = 0;
 
 struct RetainedTopic {
   Value acknowledged = kNoMessage;
-  // A write without an acknowledgement may take effect at any later time.
-  std::multiset<Value> doubtful;
+  // The writes without an acknowledgement, of this connection and of earlier ones. The latter may
+  // take effect only until this connection gets an acknowledgement.
+  std::multiset<Value> doubtful, abandoned;
 
-  bool may_have(Value value) const { return value == acknowledged || doubtful.contains(value); }
+  bool may_have(Value value) const {
+    return value == acknowledged || doubtful.contains(value) || abandoned.contains(value);
+  }
 };
 
 class Retainer {
@@ -41,6 +44,7 @@ class Retainer {
     const auto open = [this](Node& node) { return std::make_unique<MqttClient>(node, writer_); };
     run_sessions(world_, dice_, nullptr, goes_on, open, [&](MqttClient& client) {
       client.on_answer = std::bind_front(&Retainer::take_answer, this);
+      for (auto& [name, topic] : topics_) topic.abandoned.merge(topic.doubtful);
       for (std::uint64_t n = dice_.between(1, 8); n != 0 && goes_on() && write_some(client); --n) {
         if (dice_.one_in(2)) read_if_served(world_.any_node(dice_));
         client.serve(now() + os::draw(dice_, 0s, 1s));
@@ -74,7 +78,9 @@ class Retainer {
       client.publish(std::move(message));
     }
     const Time began = now();
-    if (client.serve(began + 10s, [&] { return client.state().in_flight() == 0; })) return true;
+    const Time patience = world_.is_calm_since(began) ? 10s : 3s;
+    if (client.serve(began + patience, [&] { return client.state().in_flight() == 0; }))
+      return true;
     if (!world_.is_calm_since(began)) return false;
     violate(7, "{} does not acknowledge a retained message", client.node().name());
   }
@@ -86,6 +92,7 @@ class Retainer {
     if (!is_accepted) return;
     RetainedTopic& topic = topics_.at(message.topic);
     topic.acknowledged = value_of(message);
+    topic.abandoned.clear();
     topic.doubtful.erase(topic.doubtful.find(topic.acknowledged));
   }
 

@@ -24,6 +24,9 @@ struct Share {
   Queue& stream;
   std::list<const Seat*> seats{};
   std::uint64_t next = 0;  // It stands for the offset that the members store.
+  // The member that has got the last message, the start of its turn, and that message's time.
+  const Seat* served = nullptr;
+  Time told_at{}, published_at{};
 };
 
 // One subscription of a member.
@@ -54,6 +57,7 @@ class Seat {
   void take_update(const streams::Frame& frame);
   void answer(const Update& update);
   bool keeps_others_waiting() const;
+  void check_is_not_replaced(std::uint64_t offset);
 
   World& world_;
   StreamClient& client_;
@@ -63,7 +67,7 @@ class Seat {
   std::deque<Update> unanswered_;
   bool holds_ = false;        // From being told to begin until the answer to being told to stop.
   bool was_overdue_ = false;  // The broker passes it over until it answers the latest update.
-  Time caught_up_at_ = -1h;
+  Time caught_up_at_ = -1h, told_at_{};
   std::optional<StreamReader> reader_;
 };
 
@@ -87,6 +91,21 @@ void Seat::take(const streams::Frame& frame) {
   if (!reader_) violate(8, "{} is delivered to a member that is not active", share_.stream.name);
   reader_->take(frame.chunk);
   share_.next = std::max(share_.next, frame.chunk.first_offset + frame.chunk.records);
+  check_is_not_replaced(frame.chunk.first_offset + frame.chunk.records - 1);
+}
+
+// Frames may be late, so only messages show the order of turns. Two members cannot both get a
+// message that was published after both had been told to begin.
+void Seat::check_is_not_replaced(std::uint64_t offset) {
+  const auto placed = share_.stream.offsets.find(static_cast<std::int64_t>(offset));
+  if (placed == share_.stream.offsets.end()) return;
+  const Time published_at = world_.ledger[placed->second].published_at;
+  const bool has_rival = share_.served != this && share_.published_at > told_at_;
+  if (has_rival && published_at > share_.told_at)
+    violate(16, "a replaced member goes on reading {}", share_.stream.name);
+  share_.served = this;
+  share_.told_at = told_at_;
+  share_.published_at = published_at;
 }
 
 // The broker's time limit begins a little before the update arrives.
@@ -106,6 +125,7 @@ void Seat::take_update(const streams::Frame& frame) {
       std::ranges::any_of(share_.seats, is_in_the_way))
     violate(11, "two members of a group hold {} at once", share_.stream.name);
   holds_ |= frame.is_active;
+  told_at_ = now();
   reader_.reset();
   unanswered_.push_back({frame.correlation, frame.is_active, now(), delay_()});
 }

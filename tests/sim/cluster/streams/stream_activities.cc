@@ -102,9 +102,7 @@ class OffsetStorer {
   void check_store_takes_effect(StreamClient& client) {
     name_.query(client);
     const std::uint64_t offset = store(client, world_.ledger.new_publisher());
-    if (becomes_true(
-            5s, [&] { return name_.query(client) == offset; }, 500ms))
-      return;
+    if (becomes_true(5s, [&] { return name_.query(client) == offset; }, 500ms)) return;
     violate(8, "{} does not store an offset for {}", client.node().name(), name_.name());
   }
 
@@ -166,6 +164,32 @@ void query_names(World& world, Dice& dice) {
   });
 }
 
+// Whatever became of a request, a super stream is whole or absent.
+void create_super_streams(World& world, Dice& dice) {
+  const std::string name = fresh_name(dice, "super");
+  const std::vector<std::string> partitions{name + "-0", name + "-1"}, keys{"0", "1"};
+  const auto is_busy = [&] { return now() < world.busy_until; };
+  try {
+    StreamClient client(world, world.any_node(dice));
+    streams::Protocol& protocol = client.protocol();
+    for (int n = 0; n != 10 && is_busy(); ++n) {
+      client.await_answer(protocol.create_super_stream(name, partitions, keys, {}), nullptr);
+      client.await_answer(protocol.delete_super_stream(name), nullptr);
+    }
+  } catch (const Closed& closed) {
+    world.judge(closed, now() - 1min, nullptr);
+  }
+  world.lasting_checks.emplace_back([&world, name, partitions] {
+    const Node& node = world.nodes.front();
+    const bool exists = bool(node.get("/api/exchanges/%2F/" + name));
+    for (const std::string& partition : partitions) {
+      const HttpAnswer bound = node.get("/api/queues/%2F/" + partition + "/bindings");
+      if (bool(bound) != exists || (bound && bound.body.as_array().size() != 2))
+        violate(4, "the super stream {} is half made", name);
+    }
+  });
+}
+
 // Every plan with stream clients has the first of these.
 constexpr Activity kStreamActivities[] = {
     {"publish entries", 5, Activity::kLingers, publish_entries},
@@ -174,6 +198,7 @@ constexpr Activity kStreamActivities[] = {
     {"query names", 1, Activity::kLingers, query_names},
     {"share a stream", 2, Activity::kLingers, share_stream},
     {"share a super stream", 2, Activity::kLingers, share_super_stream},
+    {"create super streams", 1, 0, create_super_streams},
 };
 
 }  // namespace

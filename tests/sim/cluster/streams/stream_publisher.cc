@@ -28,6 +28,10 @@ void StreamPublisher::begin(StreamClient& client) {
   unanswered_.clear();
   link_ = client.declare_publisher(stream_, name_ ? name_->name() : "",
                                    std::bind_front(&StreamPublisher::take, this));
+  if (is_forgetful_) {
+    last_id_ = name_->query(client).value_or(0);
+    return unconfirmed_.clear();
+  }
   const TrackedName::Value stored = name_ && !dice_.one_in(3) ? name_->query(client) : std::nullopt;
   if (dice_.one_in(2)) {
     while (!unconfirmed_.empty() && unconfirmed_.begin()->first <= stored)
@@ -72,8 +76,8 @@ MessageId StreamPublisher::add_message(Entry& entry) {
 }
 
 StreamPublisher::Entry StreamPublisher::make_entry() {
-  last_id_ += dice_.one_in(20) ? dice_.between(2, 1000) : 1;
-  if (name_) name_->note_sent(last_id_);
+  last_id_ += !is_forgetful_ && dice_.one_in(20) ? dice_.between(2, 1000) : 1;
+  if (name_ && !name_->was_sent(last_id_)) name_->note_sent(last_id_);
   Entry entry{{.id = last_id_}};
   const bool is_batch = form_ >= Form::kBatches && !dice_.one_in(4);
   std::vector<std::string> messages(is_batch ? dice_.between(1, 5) : 1);
@@ -132,6 +136,7 @@ void StreamPublisher::confirm(std::uint64_t id) {
 void StreamPublisher::await_confirms(std::size_t most) {
   const Time began = now();
   while (!client_->serve(now() + 1s, [&] { return unconfirmed() <= most || !can_go_on(); })) {
+    if (is_forgetful_ && !world_.is_calm_since(began)) throw Closed{0, "the publisher gives up"};
     if (now() < began + 10s || !world_.is_calm_since(now() - 2s)) continue;
     violate(7, "{} does not confirm the id {} for {}", client_->node().name(),
             unconfirmed_.begin()->first, stream_.name);

@@ -1,6 +1,7 @@
 #pragma once
 // Publishes to a stream by the stream protocol, and enters each message and its confirm in the
-// ledger. It outlives its connections, and sends unconfirmed entries again with the same ids.
+// ledger. It outlives its connections, and sends unconfirmed entries again with the same ids. A
+// *forgetful* one gives them up, and numbers new messages from the id that the stream has.
 
 #include "tests/sim/cluster/streams/tracked_name.h"
 
@@ -23,7 +24,8 @@ class StreamPublisher {
 
   // Sends so many new entries in one frame.
   void publish(std::size_t entries);
-  // Waits until at most so many entries are unconfirmed, or until it cannot go on.
+  // Waits until at most so many entries are unconfirmed, or until it cannot go on. A forgetful
+  // publisher loses its patience during a fault, and throws Closed.
   void await_confirms(std::size_t most);
 
  private:
@@ -46,6 +48,7 @@ class StreamPublisher {
   const std::size_t largest_;
   const std::size_t number_;
   TrackedName* const name_;  // Null without a name.
+  const bool is_forgetful_ = name_ && dice_.one_in(2);
   StreamClient* client_ = nullptr;
   StreamClient::LinkId link_ = 0;
   Time began_{};
