@@ -20,7 +20,7 @@ struct LinkGrant {
   bool is_suspended = false;
   // Of a member of a stream's group: it may be reading, as of the last notice that it has heard.
   bool holds_turn = false;
-  std::uint32_t turn = 0;  // LinkNotice::question of that notice.
+  std::uint64_t turn = 0;  // LinkNotice::question of that notice.
 
   friend bool operator==(const LinkGrant&, const LinkGrant&) = default;
 };

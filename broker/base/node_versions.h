@@ -33,6 +33,8 @@ inline constexpr std::uint64_t kAmqp10 = 7;
 inline constexpr std::uint64_t kStreams = 8;
 // Queues tell transfers from publishes, and streams take copies of other streams.
 inline constexpr std::uint64_t kTransfers = 9;
+// Streams and keyed logs refuse what a replaced client has sent.
+inline constexpr std::uint64_t kEpochs = 9;
 // The version of this program. It must also rise with each new version of StoredMessage.
 inline constexpr std::uint64_t kCurrent = 9;
 

@@ -52,7 +52,7 @@ void Consumers::notified(ConsumerNumber number, const LinkNotice& notice) {
   const bool is_active = notice.kind == LinkNotice::Kind::kActive;
   // A notice may overtake the answer to the subscription, and is then passed on by subscribed().
   const bool is_news = std::exchange(link.is_active, is_active) != is_active || link.takes_turns;
-  if (link.takes_turns) link.credit.grant.turn = static_cast<std::uint32_t>(notice.question);
+  if (link.takes_turns) link.credit.grant.turn = notice.question;
   if (is_news && !consumer->is_asked_for) tell_activity(*consumer, is_active);
 }
 

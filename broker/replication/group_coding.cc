@@ -130,6 +130,7 @@ void visit_parts(auto& fields, Part<SettleRequest> auto& one) {
 void visit_parts(auto& fields, Part<CallRequest> auto& one) {
   fields(one.number);
   fields(one.call);
+  fields(one.is_repeated);
 }
 void visit_parts(auto& fields, Part<CreditRequest> auto& one) {
   fields(one.consumer);

@@ -105,7 +105,7 @@ void LeaderSession::attach() {
     settlement.sequence = next_settlement_++;
     send(settlement);
   }
-  for (const auto& [number, call] : calls_) send(CallRequest{number, call});
+  for (const auto& [number, call] : calls_) send(CallRequest{number, call, true});
 }
 
 void LeaderSession::receive(const PublishedNotice& answer) {

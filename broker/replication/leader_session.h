@@ -54,6 +54,10 @@ class LeaderSession {
   void give_credit(const CreditRequest& credit) { send(credit); }
   // Holds a message that came in the answer to a call, and has to be settled.
   void take(QueuePosition position, ProxyConsumer consumer = 0) { held_.add(position, consumer); }
+  // A reader of a stream may go on at this offset, so no later message may get a lower one.
+  void note_end(QueuePosition end) {
+    if (end > latest_.position) latest_ = {end - 1, UINT32_MAX};
+  }
   // Ignores messages that were not delivered through this proxy, or that were lost. See
   // SettleRequest for the flags; `may_wait` has no effect while a flush is pending.
   void settle(QueuePosition first, std::uint64_t count, Settlement how, bool more = false,

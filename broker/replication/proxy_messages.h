@@ -61,6 +61,7 @@ struct SettleRequest {
 struct CallRequest {
   Sequence number = 0;
   Payload call;
+  bool is_repeated = false;  // It has waited for a leader or a link.
 };
 // This many delivered bytes have reached the consumer.
 struct CreditRequest {

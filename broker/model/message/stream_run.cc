@@ -10,7 +10,7 @@ namespace coney {
 namespace {
 
 constexpr std::uint8_t kRunContinues = 1, kRunHasFilterValue = 2, kRunHasPublisher = 4,
-                       kRunHasPreviousId = 8;
+                       kRunHasPreviousId = 8, kRunHasClaim = 16;
 
 void write_run_text(amqp::Encoder& out, std::string_view text) {
   assert(text.size() <= UINT16_MAX);
@@ -40,6 +40,7 @@ std::optional<StreamRun> StreamRun::read(std::string_view trailer) {
   if ((flags & kRunHasPublisher) != 0) {
     Publisher publisher{from.bytes(from.u16()), from.u64()};
     if ((flags & kRunHasPreviousId) != 0) publisher.previous_id = from.u64();
+    if ((flags & kRunHasClaim) != 0) publisher.claim = from.u64();
     run.publisher = publisher;
   }
   const bool is_sound = from.ok() && run.entries != 0 && run.messages >= run.entries;
@@ -56,10 +57,10 @@ MessageBuilder StreamRun::builder(std::size_t body_size) const {
   assert(entries != 0 && messages >= entries && messages <= kMostMessages);
   std::string trailer(1, kTag);
   amqp::Encoder out(trailer);
-  out.u8(static_cast<std::uint8_t>((continues ? kRunContinues : 0) |
-                                   (filter_value ? kRunHasFilterValue : 0) |
-                                   (publisher ? kRunHasPublisher : 0) |
-                                   (publisher && publisher->previous_id ? kRunHasPreviousId : 0)));
+  out.u8(static_cast<std::uint8_t>(
+      (continues ? kRunContinues : 0) | (filter_value ? kRunHasFilterValue : 0) |
+      (publisher ? kRunHasPublisher : 0) | (publisher && publisher->claim != 0 ? kRunHasClaim : 0) |
+      (publisher && publisher->previous_id ? kRunHasPreviousId : 0)));
   out.u32(messages);
   out.u16(entries);
   if (filter_value) write_run_text(out, *filter_value);
@@ -67,6 +68,7 @@ MessageBuilder StreamRun::builder(std::size_t body_size) const {
     write_run_text(out, publisher->name);
     out.u64(publisher->first_id);
     if (publisher->previous_id) out.u64(*publisher->previous_id);
+    if (publisher->claim != 0) out.u64(publisher->claim);
   }
   return {{}, {}, header_of_run(body_size), body_size, true, trailer};
 }

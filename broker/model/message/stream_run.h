@@ -29,6 +29,7 @@ struct StreamRun {
     // The highest id that was sent since the publisher was declared. A stream that lacks this id
     // refuses the run, because it would take the missing messages for duplicates when they return.
     std::optional<std::uint64_t> previous_id{};
+    std::uint64_t claim = 0;  // See ClaimName. A run without a claim has 0.
   };
 
   std::uint32_t messages = 0;

@@ -1,8 +1,5 @@
 #include "broker/protocols/mqtt/session_hold.h"
 
-#include <openssl/rand.h>
-
-#include <stdexcept>
 #include <utility>
 
 #include "broker/client/submit.h"
@@ -17,13 +14,6 @@ namespace {
 std::atomic<std::uint32_t> claims_of_process{0};
 
 }  // namespace
-
-std::uint64_t random_number() {
-  std::uint64_t number = 0;
-  if (RAND_bytes(reinterpret_cast<unsigned char*>(&number), sizeof number) != 1)
-    throw std::runtime_error("OpenSSL has no random numbers");
-  return number | 1;
-}
 
 void SessionHold::claim(SessionRecord wanted, bool clean_start,
                         const std::function<void(bool)>& then) {

@@ -8,6 +8,7 @@
 #include <memory>
 #include <vector>
 
+#include "broker/client/random_number.h"
 #include "broker/model/message/message.h"
 #include "broker/protocols/mqtt/state/session_record.h"
 
@@ -16,9 +17,6 @@ namespace coney {
 class MqttSession;
 class RetainedStore;
 struct SessionClaim;
-
-// Is never 0, and cannot be guessed.
-std::uint64_t random_number();
 
 class SessionHold {
  public:

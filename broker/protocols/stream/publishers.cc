@@ -4,8 +4,11 @@
 
 #include "broker/access/rules/super_streams.h"
 #include "broker/client/client_tap.h"
+#include "broker/client/random_number.h"
 #include "broker/config/config.h"
 #include "broker/protocols/stream/stream_lookup.h"
+#include "broker/shard/peer_links.h"
+#include "broker/shard/server_context.h"
 
 namespace coney::stream_protocol {
 
@@ -30,19 +33,34 @@ void Publishers::declare(const DeclarePublisher& request) {
     if (!stream) return wire_.reply(Code::kStreamDoesNotExist);
     if (places[0].code != Code::kOk || !stream->id.valid())
       return wire_.reply(Code::kStreamNotAvailable);
-    add(request, *stream, places[0].leader);
-    wire_.reply(Code::kOk);
+    claim_name(request, *stream, places[0].leader);
   });
 }
 
-void Publishers::add(const DeclarePublisher& request, const CatalogQueue& stream,
-                     NodeNumber leader) {
+void Publishers::claim_name(const DeclarePublisher& request, const CatalogQueue& stream,
+                            NodeNumber leader) {
+  if (request.name.empty() ||
+      !versions_of(client_.shard().server().cluster.links).all_have(link_version::kEpochs))
+    return add(request, stream, leader, 0);
+  const std::uint64_t claim = random_number();
+  ask_stream(client_, stream, {ClaimName{std::string(request.name), claim}},
+             [this, request, leader, claim, id = stream.id](const StreamAnswer& /*answer*/) {
+               const CatalogQueue* claimed = find_stream(client_.vhost(), request.stream);
+               if (!claimed || claimed->id != id) return wire_.reply(Code::kStreamNotAvailable);
+               add(request, *claimed, leader, claim);
+             });
+}
+
+void Publishers::add(const DeclarePublisher& request, const CatalogQueue& stream, NodeNumber leader,
+                     std::uint64_t claim) {
   StreamUse& use = uses_.of(stream);
   if (use.publishers++ == 0) use.leader = leader;
   publishers_.emplace(
       request.publisher,
-      Publisher{{request.publisher, std::string(request.name), use.name}, ++last_serial_, &use});
+      Publisher{
+          {request.publisher, std::string(request.name), use.name}, ++last_serial_, &use, claim});
   ignored_.reset(request.publisher);
+  wire_.reply(Code::kOk);
 }
 
 void Publishers::remove(const DeletePublisher& request) {
@@ -132,7 +150,7 @@ Publishers::OpenRun& Publishers::open_run_of(Publisher& publisher) {
 void Publishers::send(OpenRun& open) {
   if (open.builder.empty()) return;
   Publisher& publisher = *open.publisher;
-  RunBuilder::Run run = open.builder.finish(publisher.highest_id);
+  RunBuilder::Run run = open.builder.finish(publisher.highest_id, publisher.claim);
   publisher.entry_limit = open.builder.entry_limit();
   publisher.highest_id = std::max(publisher.highest_id.value_or(0), run.ids.back());
   publisher.state.published += run.ids.size();

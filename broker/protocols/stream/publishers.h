@@ -47,6 +47,7 @@ class Publishers {
     StreamPublisherState state;
     std::uint64_t serial = 0;  // Tells it from earlier publishers with its id.
     StreamUse* stream = nullptr;
+    std::uint64_t claim = 0;                    // See ClaimName.
     std::optional<std::uint64_t> highest_id{};  // Of those that went to the stream.
     std::size_t unconfirmed_runs = 0;
     std::size_t entry_limit = RunBuilder::kFirstEntryLimit;
@@ -65,7 +66,9 @@ class Publishers {
   };
 
   bool is_free(const DeclarePublisher& request) const;
-  void add(const DeclarePublisher& request, const CatalogQueue& stream, NodeNumber leader);
+  void claim_name(const DeclarePublisher& request, const CatalogQueue& stream, NodeNumber leader);
+  void add(const DeclarePublisher& request, const CatalogQueue& stream, NodeNumber leader,
+           std::uint64_t claim);
   ById::iterator erase(ById::iterator publisher);
   bool has_credit();
   bool is_acceptable(const Entry& entry) const;

@@ -5,14 +5,14 @@
 
 namespace coney::stream_protocol {
 
-RunBuilder::Run RunBuilder::finish(std::optional<std::uint64_t> previous_id) {
+RunBuilder::Run RunBuilder::finish(std::optional<std::uint64_t> previous_id, std::uint64_t claim) {
   assert(!empty());
   const bool doubles_limit = entries_.size() == entry_limit_ && entry_limit_ < kLastEntryLimit;
   if (doubles_limit) entry_limit_ *= 2;
   StreamRun run{messages_, static_cast<std::uint16_t>(entries_.size()),
                 std::exchange(continues_, !doubles_limit)};
   if (!filter_value_.empty()) run.filter_value = filter_value_;
-  if (!name_.empty()) run.publisher = {name_, ids_.front(), previous_id};
+  if (!name_.empty()) run.publisher = {name_, ids_.front(), previous_id, claim};
   MessageBuilder body = run.builder(bytes_);
   for (const std::string_view entry : entries_) body.append(entry);
   Run finished{body.finish(), messages_, ids_};

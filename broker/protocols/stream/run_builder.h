@@ -50,9 +50,9 @@ class RunBuilder {
     messages_ += next.entry.messages;
   }
   // Empties the builder. Its next run continues this one, unless this one has doubled the limit.
-  // See StreamRun::Publisher for the id.
+  // See StreamRun::Publisher for the arguments.
   // REQUIRES: !empty().
-  Run finish(std::optional<std::uint64_t> previous_id);
+  Run finish(std::optional<std::uint64_t> previous_id, std::uint64_t claim = 0);
 
  private:
   static std::size_t weight_of(const Entry& entry) {

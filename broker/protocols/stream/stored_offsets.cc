@@ -16,7 +16,7 @@ void StoredOffsets::store(const StoreOffset& request) {
     return client_.fail(channel_error(ReplyCode::kPreconditionFailed, "its name is too long"));
   const auto at =
       offsets_.try_emplace({std::string(request.stream), std::string(request.name)}).first;
-  at->second = {stream->stored_id, request.offset, true, at->second.calls};
+  at->second = {stream->stored_id, request.offset, true, at->second.calls, client_.shard().now()};
   if (at->second.calls == 0) send(at);
 }
 
@@ -29,10 +29,12 @@ StoredOffsets::ByNames::iterator StoredOffsets::send(ByNames::iterator offset) {
   if (state.is_unsent && stream->id.valid()) {
     state.is_unsent = false;
     ++state.calls;
-    calls_.ask(stream->id, {coney::StoreOffset{name, state.value}},
-               [this, offset](const QueueAnswer& answer) {
-                 take_answer(offset, answer.status == QueueStatus::kOk);
-               });
+    coney::StoreOffset call{name, state.value, coney::StoreOffset::Urgency::kPrompt};
+    if (client_.shard().now() > state.came_at + coney::StoreOffset::kDelayedAfter)
+      call.note_delay();
+    calls_.ask(stream->id, {std::move(call)}, [this, offset](const QueueAnswer& answer) {
+      take_answer(offset, answer.status == QueueStatus::kOk);
+    });
   }
   return state.is_unsent || state.calls != 0 ? std::next(offset) : offsets_.erase(offset);
 }

@@ -39,6 +39,7 @@ class StoredOffsets {
     std::uint64_t value = 0;
     bool is_unsent = false;
     std::uint32_t calls = 0;  // That have no answer yet.
+    Shard::Clock::time_point came_at{};
   };
   using ByNames = std::map<std::pair<std::string, std::string>, Offset>;  // Stream, then name.
 

@@ -5,6 +5,7 @@
 // A reader asks for one batch after the other, and keeps its own place. So any replica can answer,
 // and nothing has to move when a replica or the leader changes.
 
+#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -37,10 +38,27 @@ struct QueryTracked {
   Tracked kind{};
   std::string name;
 };
+// From now on the stream takes this publisher's runs only if they carry this claim, which is random
+// and not 0. A claim ends with its leader. It needs link_version::kEpochs, and is answered like
+// QueryTracked.
+struct ClaimName {
+  std::string name;
+  std::uint64_t claim = 0;
+};
 // Is answered when the change is as safe as a confirmed message. `value` is the offset before it.
 struct StoreOffset {
+  // A client gets no answer, and may have a successor by the time a delayed call arrives. So such a
+  // call never lowers the offset.
+  enum class Urgency : std::uint8_t { kAwaited, kPrompt, kDelayed };
+  static constexpr std::chrono::seconds kDelayedAfter{1};
+
   std::string name;                       // At most StreamTracking::kLongestName bytes.
   std::optional<std::uint64_t> offset{};  // Without one, the name is forgotten.
+  Urgency urgency = Urgency::kAwaited;
+
+  void note_delay() {
+    if (urgency == Urgency::kPrompt) urgency = Urgency::kDelayed;
+  }
 };
 // Gives `offsets`, `publishers`, `members` and the extent.
 struct InspectStream {};
@@ -68,7 +86,7 @@ struct CopyEntries {
 
 struct StreamCall {
   std::variant<ReadEntries, FindStart, QueryTracked, StoreOffset, InspectStream, ActivateGroup,
-               LocateStream, CopyEntries, PauseGroups>
+               LocateStream, CopyEntries, PauseGroups, ClaimName>
       what;
 };
 

@@ -41,6 +41,12 @@ Payload ProxyCalls::encode(const QueueCall& call, const QueueCaller& caller, Eff
     effects.cancels = consumers_.begin_cancel(cancel->key);
     return encode_cancel(effects.cancels);
   }
+  if (const auto* store = stream_call_in<StoreOffset>(call);
+      store && proxy_.host().now() > caller.waits_since + StoreOffset::kDelayedAfter) {
+    StoreOffset delayed = *store;
+    delayed.note_delay();
+    return encode_call(QueueCall(StreamCall{std::move(delayed)}));
+  }
   const auto* get = std::get_if<GetCall>(&call);
   effects.keeps = get && !get->no_ack;
   effects.deletes = std::holds_alternative<DeleteCall>(call) && caller.is_nobody();
@@ -65,6 +71,7 @@ void ProxyCalls::answered(Sequence number, const Payload& payload) {
     return (*browse)(decode_slice(*payload).value_or(BrowseSlice{.gone = true}));
   }
   QueueAnswer answer = decode_answer(*payload).value_or(QueueAnswer{.status = QueueStatus::kGone});
+  if (answer.stream) session_.note_end(answer.stream->extent.end);
   const Effects& effects = call->detail;
   const bool has_message = effects.keeps && answer.delivery;
   if (has_message) session_.take(answer.delivery->position);

@@ -132,6 +132,7 @@ bool QueueProxy::exchange_messages() {
 void QueueProxy::hear(NodeNumber from, const LeaderMessage& message) {
   const bool leads = std::holds_alternative<LeadsNotice>(message.what) && message.term > term_;
   if (leads) calls_.forget_timed_out();
+  if (leads && term_ != 0) is_attaching_again_ = true;
   if (leads && term_ == 0) links_.note_bootstrapped(stored_id_);
   if (leads && std::exchange(term_, message.term) != 0) consumers_.cancel_on_failover();
   const bool may_subscribe = std::holds_alternative<LeadsNotice>(message.what) ||
@@ -222,7 +223,7 @@ void QueueProxy::give_up_replica() {
 void QueueProxy::link_changed(NodeNumber node, bool is_linked) {
   if (!is_linked && node == session_.leader()) {
     calls_.forget_timed_out();
-    are_statistics_stale_ = has_been_away_ = true;
+    are_statistics_stale_ = has_been_away_ = is_attaching_again_ = true;
     touched();
   }
   if (!is_linked) session_.disconnected(node);
@@ -364,9 +365,24 @@ std::optional<QueueAnswer> QueueProxy::call(const QueueCall& call, QueueCaller&&
   host_.check_thread();
   if (is_being_deleted_) return QueueAnswer{.status = QueueStatus::kGone};
   if (stream_call_in<LocateStream>(call)) return locate();
-  if (stream_call_in<ReadEntries>(call) && reads_here())
-    return local_.queue()->call(call, std::move(caller));
+  if (stream_call_in<ReadEntries>(call) && reads_here() && knows_turns())
+    return read_here(call, std::move(caller));
   return calls_.call(call, std::move(caller));
+}
+
+// The replica may catch up before a member of a group hears that it has been replaced. The leader's
+// answers and statistics come behind that news.
+bool QueueProxy::knows_turns() const {
+  return !is_attaching_again_ && local_.replica() && local_.replica()->raft_term() == term_;
+}
+
+std::optional<QueueAnswer> QueueProxy::read_here(const QueueCall& call, QueueCaller caller) {
+  auto then = [this, reader = std::move(caller)](QueueAnswer answer) {
+    if (!knows_turns()) answer = {.status = QueueStatus::kNoLeader};
+    if (answer.stream) session_.note_end(answer.stream->extent.end);
+    host_.answer(reader, id_, std::move(answer));
+  };
+  return local_.queue()->call(call, {.then = std::move(then)});
 }
 
 // As far as the leader has said. A node that returns does not trust its replica until then.
@@ -416,7 +432,7 @@ void QueueProxy::told(const StatisticsNotice& notice) {
   told->gauges.majority_lost_at =
       std::max(told->gauges.majority_lost_at, statistics_.gauges.majority_lost_at);
   statistics_ = *told;
-  are_statistics_stale_ = false;
+  are_statistics_stale_ = is_attaching_again_ = false;
   if (Replica* replica = local_.replica())
     replica->note_leaders_first_offset(told->gauges.first_offset);
   note_consumers();
@@ -462,7 +478,7 @@ void QueueProxy::tell_statistics() {
     request_end_turn();
   }
   statistics_ = now;
-  are_statistics_stale_ = false;
+  are_statistics_stale_ = is_attaching_again_ = false;
   note_consumers();
   is_told_ = true;
 }

@@ -93,6 +93,8 @@ class QueueProxy : public Queue, private SessionClients {
   bool has_stepped_down() const;
   bool keeps_up(NodeNumber node) const;
   bool reads_here() const;
+  bool knows_turns() const;
+  std::optional<QueueAnswer> read_here(const QueueCall& call, QueueCaller caller);
   QueueAnswer locate() const;
   bool knows_links(NodeNumber node) const;
   void pass_on(MessageRef message, MessageFacts facts, const ProxyPublishes::Publisher& publisher);
@@ -128,6 +130,7 @@ class QueueProxy : public Queue, private SessionClients {
   bool is_told_ = false;        // This node leads, and has sent statistics_ to the other nodes.
   bool are_statistics_stale_ = true;  // None has come since the link to the leader was opened.
   bool has_been_away_ = false;        // This node has restarted, or has lost its link to a leader.
+  bool is_attaching_again_ = false;   // The leader may be about to cancel consumers.
   bool has_had_consumers_ = false;
   std::uint64_t abandoned_at_ = UINT64_MAX;  // Milliseconds of QueueHost::uptime().
 };

@@ -79,6 +79,7 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   std::size_t resign();
   // Meaningful on the leader.
   GroupStatus status() const;
+  RaftTerm raft_term() const { return raft_->term(); }
   const ReplicaCensus& census() const { return census_; }
   bool votes_here() const { return !has_stopped() && census_.votes_here(); }
   // The replica is a member that is given each entry, and has no gaps that a copy has yet to fill.
@@ -133,6 +134,7 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   bool all_keep_dead_letters() const {
     return place_.links->versions().all_have(link_version::kWaitingDeadLetters);
   }
+  bool all_know_epochs() const { return place_.links->versions().all_have(link_version::kEpochs); }
   bool all_keep_annotations() const {
     return place_.links->versions().all_have(link_version::kAmqp10);
   }

@@ -8,6 +8,16 @@ namespace coney {
 
 // ---- members ----
 
+bool ConsumerGroups::may_be_replaced(const StreamReader& reader, const LinkGrant& state) const {
+  const auto group = groups_.find(reader.group);
+  const auto is_later = [&state](const Member& each) {
+    return each.holds && each.turn >= state.turn;
+  };
+  return state.holds_turn &&
+         (last_given_ > state.turn ||
+          (group != groups_.end() && std::ranges::any_of(group->second, is_later)));
+}
+
 void ConsumerGroups::join(const ConsumerKey& key, const StreamReader& reader,
                           const LinkGrant& state) {
   assert(!reader.group.empty() && !names_.contains(key));
@@ -88,6 +98,7 @@ ConsumerGroups::Member& ConsumerGroups::choose(Group& group) {
 
 LinkNoticeMail ConsumerGroups::tell(Member& member, LinkNotice::Kind kind) {
   member.turn = ++last_turn_;
+  if (kind == LinkNotice::Kind::kActive) last_given_ = last_turn_;
   member.is_told = member.holds = true;
   member.is_stopping = kind == LinkNotice::Kind::kWaiting;
   return {member.key, {kind, member.turn}};

@@ -3,6 +3,7 @@
 // begin only when all others have said that they have stopped. The members report their whole
 // state, so a new leader continues from their subscriptions. Pure; used by the leader.
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -18,6 +19,11 @@ namespace coney {
 
 class ConsumerGroups {
  public:
+  // Later notices get higher numbers than those of all earlier leaders.
+  void enter_term(std::uint64_t term) { last_turn_ = std::max(last_turn_, term << 18); }
+  // The reader believes that it has the turn, but another may have had it while the reader was out
+  // of reach. It must not join, because it would go on from its own place.
+  bool may_be_replaced(const StreamReader& reader, const LinkGrant& state) const;
   // REQUIRES: the reader has a group, and the key is no member.
   void join(const ConsumerKey& key, const StreamReader& reader, const LinkGrant& state);
   // These two ignore a key that is no member.
@@ -35,7 +41,7 @@ class ConsumerGroups {
   struct Member {
     ConsumerKey key;
     StreamReader reader;
-    std::uint32_t turn = 0;  // The last notice that any leader is known to have sent it.
+    std::uint64_t turn = 0;  // The last notice that any leader is known to have sent it.
     bool is_told = false;    // This leader has sent that notice.
     bool holds = false;
     bool is_stopping = false;
@@ -51,7 +57,8 @@ class ConsumerGroups {
   std::map<std::string, Group> groups_;
   std::map<ConsumerKey, std::string> names_;
   std::set<std::string> changed_;
-  std::uint32_t last_turn_ = 0;
+  std::uint64_t last_turn_ = 0;
+  std::uint64_t last_given_ = 0;  // The last notice by which this leader has made a member active.
 };
 
 }  // namespace coney

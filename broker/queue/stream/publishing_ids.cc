@@ -5,6 +5,11 @@ namespace coney {
 PublishingIds::Verdict PublishingIds::judge(const MessageRef& message, const StreamRun& run) {
   if (!run.publisher) return {.fresh = message};
   const StreamRun::Publisher& publisher = *run.publisher;
+  if (publisher.claim != 0) {
+    if (claims_.find(Tracked::kOffset, publisher.name) != publisher.claim)
+      return {.is_refused = true};
+    claim(publisher.name, publisher.claim);  // Idle names are displaced first.
+  }
   const auto taken = taken_.find(publisher.name);
   const std::optional<std::uint64_t> highest =
       taken != taken_.end() ? taken->second

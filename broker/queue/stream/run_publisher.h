@@ -19,6 +19,7 @@ class RunPublisher {
   // The stream outlives this object.
   explicit RunPublisher(StreamQueue& stream);
 
+  void claim(const ClaimName& call) { publishing_ids_.claim(call.name, call.claim); }
   // Applies a publishing id or an offset to the stream's tracking.
   void track(const TrackOperation& operation);
 

@@ -29,6 +29,7 @@ void StreamLeader::taken(QueuePosition /*position*/) {
 void StreamLeader::resign() {
   for (const ConsumerKey& key : stream_.core().consumers()) stream_.end_subscription(key);
   consumers_.clear();
+  stream_.groups() = {};
   stream_.publisher().forget_uncommitted_ids();
   stream_.importer().resign();
 }
@@ -68,6 +69,9 @@ void StreamLeader::call(const ProxyId& proxy, const CallRequest& request) {
     }));
   }
   QueueCall& call = std::get<QueueCall>(*decoded);
+  if (auto* asked = request.is_repeated ? std::get_if<StreamCall>(&call) : nullptr) {
+    if (auto* store = std::get_if<StoreOffset>(&asked->what)) store->note_delay();
+  }
   auto* subscribe = std::get_if<SubscribeCall>(&call);
   if (subscribe) consumers_.add(proxy.node, *subscribe);
   if (auto* cancel = std::get_if<CancelCall>(&call)) {

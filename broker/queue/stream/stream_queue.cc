@@ -155,6 +155,9 @@ QueueAnswer StreamQueue::counts() const {
 }
 
 QueueAnswer StreamQueue::answer(const SubscribeCall& call) {
+  if (call.reading && call.reading->reader &&
+      groups_.may_be_replaced(*call.reading->reader, call.link.grant))
+    return {.status = QueueStatus::kInUse};
   std::unique_ptr<MessageFilter> selector;
   if (call.reading && !call.reading->expression.empty()) {
     selector = MessageFilter::make(call.reading->expression);

@@ -75,6 +75,7 @@ class StreamQueue final : public Queue, public StoredQueue, private StreamSink {
   StreamLeader& leader() { return leader_; }
   StreamTrimmer& trimmer() { return trimmer_; }
   RunPublisher& publisher() { return publisher_; }
+  ConsumerGroups& groups() { return groups_; }
   StreamImporter& importer() { return importer_; }
   QueuePosition initial_offset() const override {
     return std::max(initial_offset_, importer_.copied_end());
@@ -125,6 +126,7 @@ class StreamQueue final : public Queue, public StoredQueue, private StreamSink {
   std::optional<QueueAnswer> answer(const ReadEntries& call, QueueCaller&& caller);
   std::optional<QueueAnswer> answer(const FindStart& call, QueueCaller&& caller);
   std::optional<QueueAnswer> answer(const QueryTracked& call, QueueCaller&& caller);
+  std::optional<QueueAnswer> answer(const ClaimName& call, QueueCaller&& caller);
   std::optional<QueueAnswer> answer(const StoreOffset& call, QueueCaller&& caller);
   std::optional<QueueAnswer> answer(const InspectStream& call, QueueCaller&& caller);
   std::optional<QueueAnswer> answer(const ActivateGroup& call, QueueCaller&& caller);

@@ -8,6 +8,7 @@ void StreamQueue::serve_readers() {
   reads_.end_due();
   if (!groups_.has_changes() || !may_answer()) return;
   if (host_.uptime() < groups_paused_until_) return;
+  if (replica_ && replica_->all_know_epochs()) groups_.enter_term(replica_->raft_term());
   for (const LinkNoticeMail& each : groups_.decide()) notify(each.consumer, each.notice);
 }
 
@@ -48,7 +49,15 @@ std::optional<QueueAnswer> StreamQueue::answer(const QueryTracked& call, QueueCa
   return std::nullopt;
 }
 
+std::optional<QueueAnswer> StreamQueue::answer(const ClaimName& call, QueueCaller&& caller) {
+  publisher_.claim(call);
+  return answer(QueryTracked{Tracked::kPublishingId, call.name}, std::move(caller));
+}
+
 std::optional<QueueAnswer> StreamQueue::answer(const StoreOffset& call, QueueCaller&& caller) {
+  if (call.urgency == StoreOffset::Urgency::kDelayed &&
+      call.offset < core_.tracking().find(Tracked::kOffset, call.name))
+    return answer(QueryTracked{Tracked::kOffset, call.name}, std::move(caller));
   const TrackOperation operation{Tracked::kOffset, call.name, call.offset};
   const QueueAnswer stored =
       answer_with({.value = core_.tracking().find(Tracked::kOffset, call.name)});

@@ -42,6 +42,11 @@ void visit_parts(auto& fields, Part<QueryTracked> auto& one) {
 void visit_parts(auto& fields, Part<StoreOffset> auto& one) {
   fields(one.name);
   fields(one.offset);
+  fields(one.urgency);
+}
+void visit_parts(auto& fields, Part<ClaimName> auto& one) {
+  fields(one.name);
+  fields(one.claim);
 }
 void visit_parts(auto& /*fields*/, Part<InspectStream> auto& /*one*/) {}
 void visit_parts(auto& fields, Part<ActivateGroup> auto& one) {
