@@ -149,7 +149,7 @@ bool StreamConnection::renew(StreamChannel& channel, const Frame& frame) {
 // Only a disk alarm blocks a connection; see Publishers::may_publish().
 bool StreamConnection::stops_publishers() {
   release_input();
-  return flow().has_alarm() && !shard().has_disk_alarm();
+  return !flow().alarm_reason().empty() && !flow().has_disk_alarm();
 }
 
 bool StreamConnection::takes_own_answer(QueueAnswerMail& mail) {

@@ -20,6 +20,7 @@ class ProxyAlarm {
   // Call it after the alarms, the leader or the replicas may have changed.
   void update(NodeNumber leader, std::span<const MemberId> needed_replicas);
   bool is_on() const { return !reason_.empty(); }
+  bool is_of_disk() const { return is_of_disk_; }
   // Blocks the publisher. Its message waits for the end of the alarm if `may_wait` is set, unless
   // it is among the first. REQUIRES: is_on()
   void publish(MessageRef message, const MessageFacts& facts, const PublishId& id, bool may_wait);
@@ -36,7 +37,9 @@ class ProxyAlarm {
   GroupLinks& links_;
   ProxyPublishes& publishes_;
   std::vector<Held> held_;
+  bool holds_runs_ = false;  // Later runs must not overtake them.
   std::string reason_;
+  bool is_of_disk_ = false;
   std::set<ConnectionId> blocked_;
 };
 
