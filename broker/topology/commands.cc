@@ -51,6 +51,7 @@ class Execution {
   TopologyAnswer operator()(const ChangeReplica& command);
   TopologyAnswer operator()(const SetTracing& command);
   TopologyAnswer operator()(const CatchUp&) { return {}; }
+  TopologyAnswer operator()(const AllOrNothing& all);
   TopologyAnswer operator()(const AdministrationCommand& command) {
     return execute(state_, command);
   }
@@ -96,6 +97,14 @@ TopologyAnswer Execution::operator()(const DeclareExchange& command) {
   if (auto fault = check_deduplication(record.arguments, exchange_text(record.name, record.vhost)))
     return failed(from_fault(*fault));
   state_.apply(ExchangePut{share(record)});
+  return {};
+}
+
+TopologyAnswer Execution::operator()(const AllOrNothing& all) {
+  for (const auto& command : all.commands) {
+    if (TopologyAnswer answer = std::visit(*this, command); answer.error || answer.existed)
+      return answer;
+  }
   return {};
 }
 

@@ -94,7 +94,7 @@ class Topology::Thread {
   void end_batch(std::optional<ProtocolError> failed);
   void send_answers();
   static bool needs_current_definitions(const Submitted& one);
-  static bool is_import(const Submitted& one);
+  static bool is_atomic(const Submitted& one);
   static ProtocolError not_stored(const StorageError& failed);
   void begin(Transaction transaction);
   ChangeLog::Outcome attempt();
@@ -358,9 +358,10 @@ void Topology::Thread::reconcile() {
          }});
 }
 
-bool Topology::Thread::is_import(const Submitted& one) {
+bool Topology::Thread::is_atomic(const Submitted& one) {
   const auto* command = std::get_if<AdministrationCommand>(&one.command);
-  return command && std::holds_alternative<ImportDefinitions>(*command);
+  return command ? std::holds_alternative<ImportDefinitions>(*command)
+                 : std::holds_alternative<AllOrNothing>(one.command);
 }
 
 // A node that is behind would answer that an object which it does not know is gone, or that a
@@ -370,6 +371,7 @@ bool Topology::Thread::needs_current_definitions(const Submitted& one) {
   if (std::holds_alternative<DeleteExclusiveQueues>(one.command)) return true;
   const bool promises = std::holds_alternative<AdministrationCommand>(one.command) ||
                         std::holds_alternative<CatchUp>(one.command) ||
+                        std::holds_alternative<AllOrNothing>(one.command) ||
                         std::holds_alternative<SetMaintenance>(one.command) ||
                         std::holds_alternative<ChangeReplica>(one.command) ||
                         std::holds_alternative<DeleteQueue>(one.command) ||
@@ -473,9 +475,9 @@ ProtocolError Topology::Thread::not_stored(const StorageError& failed) {
                           "the change could not be stored: " + std::string(to_string(failed.code)));
 }
 
-// All waiting commands share a transaction. An import has its own, which a fault in it takes back.
+// All waiting commands share a transaction. An atomic one has its own, which a fault takes back.
 void Topology::Thread::begin_batch() {
-  const auto stands_alone = [](const Submitted& one) { return one.is_alone || is_import(one); };
+  const auto stands_alone = [](const Submitted& one) { return one.is_alone || is_atomic(one); };
   std::vector<Submitted>& commands = batch_.emplace().commands;
   do {
     commands.push_back(std::move(waiting_.front()));
@@ -488,7 +490,9 @@ void Topology::Thread::begin_batch() {
     batch_->answers.clear();
     forgive_chains();
     for (const Submitted& one : batch_->commands) batch_->answers.push_back(execute_one(one));
-    if (is_import(batch_->commands.front()) && batch_->answers.front().refused) state_.rollback();
+    const TopologyAnswer& first = batch_->answers.front();
+    if (is_atomic(batch_->commands.front()) && (first.refused || first.error || first.existed))
+      state_.rollback();
   };
   const ChangeLog::Terms terms{std::ranges::any_of(commands, needs_current_definitions),
                                commands.front().may_wait && !is_overdue(commands.front())};

@@ -114,11 +114,17 @@ struct SetTracing {
 };
 // Changes nothing. It is answered when this node has all that the cluster had committed before.
 struct CatchUp {};
+// An object of several parts comes or goes in one commit. The first command that fails, or that
+// finds its part existing, gives the answer and takes the others back.
+struct AllOrNothing {
+  std::vector<std::variant<DeclareExchange, DeleteExchange, DeclareQueue, DeleteQueue, Bind>>
+      commands;
+};
 
 using TopologyCommand =
     std::variant<DeclareExchange, DeleteExchange, DeclareQueue, DeleteQueue, DeleteExclusiveQueues,
                  Bind, Unbind, EndRun, AddNode, RemoveNode, SetMaintenance, ChangeReplica,
-                 SetTracing, CatchUp, AdministrationCommand>;
+                 SetTracing, CatchUp, AllOrNothing, AdministrationCommand>;
 
 struct TopologyAnswer {
   std::optional<ProtocolError> error{};

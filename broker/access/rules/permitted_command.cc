@@ -34,6 +34,14 @@ class CommandRules {
     if (auto error = check_unbind(requester_, command.record)) return error;
     return add_topic_rights(command);
   }
+  // A login backend gets all questions at once.
+  MaybeError operator()(AllOrNothing& all) {
+    MaybeError first;
+    for (auto& command : all.commands) {
+      if (MaybeError error = std::visit(*this, command); !first) first = std::move(error);
+    }
+    return first;
+  }
   MaybeError operator()(auto& /*for_operators*/) {
     return permission_error("a client cannot make this change");
   }

@@ -223,20 +223,19 @@ MaybeError check_names_are_free(const Vhost& vhost, const SuperStream& stream) {
   return std::nullopt;
 }
 
-std::vector<TopologyCommand> creation_commands(const SuperStream& stream, const std::string& user,
-                                               ShardId near) {
+AllOrNothing creation_commands(const SuperStream& stream, const std::string& user, ShardId near) {
   assert(stream.partitions.size() == stream.binding_keys.size());
-  std::vector<TopologyCommand> commands;
-  commands.emplace_back(DeclareExchange{stream.exchange});
+  AllOrNothing all;
+  all.commands.emplace_back(DeclareExchange{stream.exchange});
   for (const QueueRecord& partition : stream.partitions)
-    commands.emplace_back(DeclareQueue{partition, near, {}});
+    all.commands.emplace_back(DeclareQueue{partition, near, {}});
   for (std::size_t index = 0; index != stream.partitions.size(); ++index) {
     BindingRecord binding{stream.exchange.vhost, stream.exchange.name, DestinationKind::kQueue,
                           stream.partitions[index].name, stream.binding_keys[index]};
     binding.arguments.set(kPartitionOrder, amqp::Value::int64(static_cast<std::int64_t>(index)));
-    commands.emplace_back(Bind{std::move(binding), user, {}, {}});
+    all.commands.emplace_back(Bind{std::move(binding), user, {}, {}});
   }
-  return commands;
+  return all;
 }
 
 // ---- reading super streams ----
@@ -280,13 +279,13 @@ MaybeError check_super_stream_deletion(Requester& requester, std::string_view vh
   return check_super_stream_access(requester, vhost, name, own_partitions(*found, *exchange));
 }
 
-std::vector<TopologyCommand> deletion_commands(const Vhost& vhost, const Exchange& exchange) {
+AllOrNothing deletion_commands(const Vhost& vhost, const Exchange& exchange) {
   const ExchangeRecord& record = *exchange.record;
-  std::vector<TopologyCommand> commands;
-  commands.emplace_back(DeleteExchange{record.vhost, record.name});
+  AllOrNothing all;
+  all.commands.emplace_back(DeleteExchange{record.vhost, record.name});
   for (const std::string& name : own_partitions(vhost, exchange))
-    commands.emplace_back(DeleteQueue{record.vhost, name, vhost.find_queue(name)->stored_id});
-  return commands;
+    all.commands.emplace_back(DeleteQueue{record.vhost, name, vhost.find_queue(name)->stored_id});
+  return all;
 }
 
 }  // namespace coney

@@ -54,8 +54,7 @@ MaybeError check_new_super_stream(Requester& requester, SuperStream& stream);
 // Returns the error if the exchange or a partition exists already.
 MaybeError check_names_are_free(const Vhost& vhost, const SuperStream& stream);
 // They declare the exchange, then the partitions, and then the bindings.
-std::vector<TopologyCommand> creation_commands(const SuperStream& stream, const std::string& user,
-                                               ShardId near);
+AllOrNothing creation_commands(const SuperStream& stream, const std::string& user, ShardId near);
 
 // ---- reading super streams; as in RabbitMQ, any exchange is one ----
 
@@ -71,6 +70,6 @@ std::optional<std::uint32_t> partition_index(const Vhost& vhost, std::string_vie
 MaybeError check_super_stream_deletion(Requester& requester, std::string_view vhost,
                                        std::string_view name);
 // They delete the exchange, and then the streams that are bound to it with an order.
-std::vector<TopologyCommand> deletion_commands(const Vhost& vhost, const Exchange& exchange);
+AllOrNothing deletion_commands(const Vhost& vhost, const Exchange& exchange);
 
 }  // namespace coney

@@ -1,6 +1,5 @@
 #include "broker/protocols/stream/stream_changes.h"
 
-#include <algorithm>
 #include <memory>
 
 #include "broker/access/rules/access_rules.h"
@@ -18,12 +17,6 @@ StreamOptions options_in(const Properties& arguments) {
   options.reserve(arguments.size());
   for (const auto& [key, value] : arguments) options.emplace_back(key, value);
   return options;
-}
-
-MaybeError first_error_in(const std::vector<TopologyAnswer>& answers) {
-  const auto failed = std::ranges::find_if(
-      answers, [](const TopologyAnswer& answer) { return answer.error.has_value(); });
-  return failed == answers.end() ? std::nullopt : failed->error;
 }
 
 }  // namespace
@@ -72,24 +65,6 @@ void StreamChanges::remove(const Delete& request) {
 
 // ---- super streams ----
 
-// All commands are submitted at once, so they are carried out even if the client leaves. Those
-// behind a failed command are skipped.
-void StreamChanges::execute(std::vector<TopologyCommand> commands,
-                            std::function<void(const Answers&)> then) {
-  if (commands.empty()) return then({});
-  const auto chain = std::make_shared<CommandChain>();
-  const auto take =
-      [answers = std::make_shared<Answers>(), count = commands.size(),
-       then = std::make_shared<decltype(then)>(std::move(then))](const TopologyAnswer& answer) {
-        answers->push_back(answer);
-        if (answers->size() == count) (*then)(*answers);
-      };
-  client_.permit_all(std::move(commands), [this, chain, take](std::vector<PermittedCommand> all) {
-    for (PermittedCommand& command : all)
-      client_.requests().ask_topology(std::move(command), chain, take);
-  });
-}
-
 void StreamChanges::create_super_stream(const CreateSuperStream& request) {
   if (!client_.passes(check_partition_count(client_.config(), request.partitions.size()))) return;
   const std::vector<std::string> partitions(request.partitions.begin(), request.partitions.end());
@@ -98,26 +73,11 @@ void StreamChanges::create_super_stream(const CreateSuperStream& request) {
                                        options_in(request.arguments));
   if (!client_.passes(check_new_super_stream(client_, stream))) return;
   if (check_names_are_free(client_.vhost(), stream)) return wire_.reply(Code::kStreamExists);
-  execute(creation_commands(stream, client_.user(), client_.shard().id()),
-          [this, stream](const Answers& answers) { end_creation(stream, answers); });
-}
-
-// If the exchange has existed, another client has created the super stream at the same time.
-void StreamChanges::end_creation(const SuperStream& stream, const Answers& answers) {
-  if (answers.front().existed) return wire_.reply(Code::kStreamExists);
-  const MaybeError error = first_error_in(answers);
-  if (!error) return reply_with_leaders(stream.partitions);
-  const auto has_created = [&answers](std::size_t command) {
-    return !answers[command].error && !answers[command].skipped && !answers[command].existed;
-  };
-  std::vector<TopologyCommand> undoing;
-  const std::string& vhost = client_.vhost_name();
-  if (has_created(0)) undoing.emplace_back(DeleteExchange{vhost, stream.exchange.name});
-  for (std::size_t index = 0; index != stream.partitions.size(); ++index) {
-    if (has_created(1 + index))
-      undoing.emplace_back(DeleteQueue{vhost, stream.partitions[index].name});
-  }
-  execute(std::move(undoing), [this, error = *error](const Answers&) { client_.fail(error); });
+  client_.command(creation_commands(stream, client_.user(), client_.shard().id()),
+                  [this, stream](bool existed) {
+                    existed ? wire_.reply(Code::kStreamExists)
+                            : reply_with_leaders(stream.partitions);
+                  });
 }
 
 void StreamChanges::remove_super_stream(const DeleteSuperStream& request) {
@@ -125,10 +85,8 @@ void StreamChanges::remove_super_stream(const DeleteSuperStream& request) {
   if (!client_.passes(check_super_stream_deletion(client_, client_.vhost_name(), request.name)))
     return;
   const Vhost& vhost = client_.vhost();
-  execute(deletion_commands(vhost, *vhost.find_exchange(request.name)),
-          [this](const Answers& answers) {
-            if (client_.passes(first_error_in(answers))) wire_.reply(Code::kOk);
-          });
+  client_.command(deletion_commands(vhost, *vhost.find_exchange(request.name)),
+                  [this](bool /*existed*/) { wire_.reply(Code::kOk); });
 }
 
 }  // namespace coney::stream_protocol

@@ -2,7 +2,6 @@
 // The requests that create and delete streams and super streams. A creation is answered when the
 // streams have leaders, or have had time to elect them. Used on the connection's shard.
 
-#include <functional>
 #include <string>
 #include <vector>
 
@@ -23,10 +22,6 @@ class StreamChanges {
   void remove_super_stream(const DeleteSuperStream& request);
 
  private:
-  using Answers = std::vector<TopologyAnswer>;
-
-  void execute(std::vector<TopologyCommand> commands, std::function<void(const Answers&)> then);
-  void end_creation(const SuperStream& stream, const Answers& answers);
   void reply_with_leaders(const std::vector<QueueRecord>& streams);
 
   ClientScope& client_;

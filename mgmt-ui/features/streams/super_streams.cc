@@ -17,62 +17,16 @@ namespace json = boost::json;
 namespace {
 
 using BindingKeys = boost::system::result<std::vector<std::string>, Answer>;
-using TopologyAnswers = std::vector<TopologyAnswer>;
 
-// The commands are submitted together, so that the topology commits them together.
-// REQUIRES: there is a command.
-void submit_together(Call& call, const std::vector<TopologyCommand>& commands,
-                     const std::function<void(const TopologyAnswers&)>& then) {
-  struct Progress {
-    TopologyAnswers answers;
-    std::size_t left;
-    std::function<void(const TopologyAnswers&)> then;
-  };
-  const auto all =
-      std::make_shared<Progress>(Progress{TopologyAnswers(commands.size()), commands.size(), then});
-  for (std::size_t n = 0; n != commands.size(); ++n) {
-    call.services.submit_for(call.actor(), commands[n], [all, n](TopologyAnswer answer) {
-      all->answers[n] = std::move(answer);
-      if (--all->left == 0) all->then(all->answers);
-    });
-  }
-}
-
-Answer outcome_of_all(const TopologyAnswers& answers) {
-  const auto failed = std::ranges::find_if(
-      answers, [](const TopologyAnswer& each) { return each.error || each.refused; });
-  if (failed == answers.end()) return no_content();
+Answer outcome_of_all(const TopologyAnswer& answer) {
+  if (!answer.error && !answer.refused)
+    return answer.existed ? bad_request("The exchange or a partition exists already")
+                          : no_content();
   // The topology has RabbitMQ's words for the loss of the majority.
-  TopologyAnswer shown = *failed;
+  TopologyAnswer shown = answer;
   if (shown.error && shown.error->kind == ErrorKind::kNoMajority)
     shown.error->text += "; a majority of the cluster's nodes cannot be reached";
   return refusal_answer(shown);
-}
-
-// Deletes what a creation has made, and nothing that another has made meanwhile.
-std::vector<TopologyCommand> undoing_of(const std::vector<TopologyCommand>& commands,
-                                        const TopologyAnswers& answers) {
-  std::vector<TopologyCommand> undoing;
-  for (std::size_t n = 0; n != commands.size(); ++n) {
-    if (answers[n].error || answers[n].refused || answers[n].existed) continue;
-    if (const auto* made = std::get_if<DeclareExchange>(&commands[n]))
-      undoing.emplace_back(DeleteExchange{made->record.vhost, made->record.name});
-    if (const auto* made = std::get_if<DeclareQueue>(&commands[n]))
-      undoing.emplace_back(DeleteQueue{made->record.vhost, made->record.name});
-  }
-  return undoing;
-}
-
-Reply create_or_undo(Call& call, std::vector<TopologyCommand> commands) {
-  return Later([&call, commands = std::move(commands)](const Respond& respond) {
-    submit_together(call, commands, [&call, commands, respond](const TopologyAnswers& answers) {
-      const Answer outcome = outcome_of_all(answers);
-      const auto undoing = undoing_of(commands, answers);
-      if (outcome.status == 204 || undoing.empty()) return respond(outcome);
-      submit_together(call, undoing,
-                      [outcome, respond](const TopologyAnswers&) { respond(outcome); });
-    });
-  });
 }
 
 std::optional<Answer> check_count_of(const Call& call, std::string_view what, std::int64_t count) {
@@ -145,8 +99,8 @@ Reply put_super_stream(Call& call) {
   CallRequester requester(call);
   if (auto error = check_new_super_stream(requester, stream)) return error_answer(*error);
   if (auto error = check_names_are_free(*call.vhost(), stream)) return error_answer(*error);
-  return create_or_undo(call,
-                        creation_commands(stream, call.caller.name, call.services.shard_for(name)));
+  return submit(call, creation_commands(stream, call.caller.name, call.services.shard_for(name)),
+                outcome_of_all);
 }
 
 Reply delete_super_stream(Call& call) {
@@ -155,10 +109,7 @@ Reply delete_super_stream(Call& call) {
   if (auto error = check_super_stream_deletion(requester, call.name("vhost"), call.name("name")))
     return error_answer(*error);
   const Exchange& exchange = *call.vhost()->find_exchange(call.name("name"));
-  return Later([&call, all = deletion_commands(*call.vhost(), exchange)](const Respond& respond) {
-    submit_together(call, all,
-                    [respond](const TopologyAnswers& done) { respond(outcome_of_all(done)); });
-  });
+  return submit(call, deletion_commands(*call.vhost(), exchange), outcome_of_all);
 }
 
 }  // namespace
