@@ -70,13 +70,6 @@ class Inquiry::Impl final : public LinkOwner {
     return std::ranges::any_of(
         asked_, [](const auto& each) { return each.second.accepts && !each.second.answer; });
   }
-  std::set<std::string> stopped_nodes() const {
-    std::set<std::string> stopped;
-    for (const auto& [name, node] : asked_) {
-      if (node.is_stopped) stopped.insert(name);
-    }
-    return stopped;
-  }
   std::set<std::string> take_callers() { return std::exchange(callers_, {}); }
   std::vector<AwaitedNode> nodes() const {
     std::vector<AwaitedNode> nodes;
@@ -254,9 +247,6 @@ bool Inquiry::suspects_cluster() const {
 }
 bool Inquiry::has_mute_listener() const {
   return impl_->has_mute_listener();
-}
-std::set<std::string> Inquiry::stopped_nodes() const {
-  return impl_->stopped_nodes();
 }
 std::set<std::string> Inquiry::take_callers() {
   return impl_->take_callers();

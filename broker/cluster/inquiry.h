@@ -40,8 +40,6 @@ class Inquiry {
   bool suspects_cluster() const;
   // Something accepts connections at a node's address, but gives no answer at all.
   bool has_mute_listener() const;
-  // The nodes whose hosts have refused the latest connection.
-  std::set<std::string> stopped_nodes() const;
   // The nodes that have asked this node to let them join since the last call.
   std::set<std::string> take_callers();
   // What is known of each node.

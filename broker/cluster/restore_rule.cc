@@ -30,21 +30,19 @@ RestoreRule::Verdict RestoreRule::judge(const View& view) {
                                                     : Verdict::Kind::kWait};
 }
 
-// A peer that cannot be reached may be restoring too, so the limits of peer discovery apply.
+// A peer that cannot be reached may be restoring too, or may have restored the backup long ago and
+// be about to start. So the limits of peer discovery apply.
 bool RestoreRule::has_looked_enough(const View& view) const {
   constexpr std::chrono::seconds kForSimultaneousStarts{1};
   if (view.waited < kForSimultaneousStarts) return false;
   if (!seeks_other_nodes(config_, name_)) return true;
   if (view.has_mute_listener) return false;
-  std::size_t present = 1, stopped = 0;
-  for (const std::string& peer : view.peers) {
-    view.answers.contains(peer) ? ++present : stopped += view.stopped.count(peer);
-  }
+  std::size_t present = 1;
+  for (const std::string& peer : view.peers) present += view.answers.count(peer);
   const std::size_t size = std::max({view.peers.size() + 1, config_.size_hint, std::size_t{2}});
   if (2 * present > size) return true;
   if (!config_.discovery_retries) return false;
-  return present + stopped == size ||
-         view.waited >= *config_.discovery_retries * config_.discovery_interval;
+  return view.waited >= *config_.discovery_retries * config_.discovery_interval;
 }
 
 }  // namespace coney

@@ -16,7 +16,6 @@ class RestoreRule {
   struct View {
     std::set<std::string> peers{};                // The other nodes that peer discovery lists.
     std::map<std::string, JoinAnswer> answers{};  // Of the peers, and of the nodes of the backup.
-    std::set<std::string> stopped{};              // Their hosts refuse the connection.
     bool expects_answer = false, has_mute_listener = false;  // See Inquiry.
     std::chrono::milliseconds waited{};
   };

@@ -100,7 +100,6 @@ class RestoreInquiry {
     const auto waited = std::chrono::steady_clock::now() - began_;
     return {{peers.begin(), peers.end()},
             inquiry_.answers(),
-            inquiry_.stopped_nodes(),
             inquiry_.expects_answer(),
             inquiry_.has_mute_listener(),
             std::chrono::duration_cast<std::chrono::milliseconds>(waited)};

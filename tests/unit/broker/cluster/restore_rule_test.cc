@@ -15,7 +15,7 @@ class RestoreDecision : public testing::Test {
 
   ClusterConfig config_{.nodes = {"a", "b", "c"}};
   RestoreRule rule_{config_, "b", 7};
-  RestoreRule::View view_{.peers = {"a", "c"}, .stopped = {"a", "c"}, .waited = 2s};
+  RestoreRule::View view_{.peers = {"a", "c"}, .waited = 30s};
 };
 
 TEST_F(RestoreDecision, TheFirstNodeWithABackupRestoresEvenIfItFallsSilent) {
@@ -44,8 +44,7 @@ TEST_F(RestoreDecision, OnlyTheClusterOfTheSameBackupIsJoined) {
 }
 
 TEST_F(RestoreDecision, UnreachablePeersAreAwaitedAsInPeerDiscovery) {
-  EXPECT_EQ(verdict(), kRestore);
-  view_.stopped.clear();
+  view_.waited = 29s;
   EXPECT_EQ(verdict(), kWait);
   view_.waited = 30s;
   EXPECT_EQ(verdict(), kRestore);
