@@ -55,7 +55,8 @@ bool Router::find_queues(const Vhost& vhost, const Exchange& exchange,
                                       .path = envelope.path},
                                      routed_);
   // A queue whose node is away refuses the message, which is neither confirmed nor unroutable.
-  if (!catalog.last_missed().empty()) routed_.emplace_back();
+  route_.has_absent_queues = !catalog.last_missed().empty();
+  if (route_.has_absent_queues && catalog.has_missed_owed_queue()) routed_.emplace_back();
   return by_keys;
 }
 
@@ -197,6 +198,7 @@ void Router::send_batch() {
 }
 
 void Router::dispatch(MessageRef&& message, bool mandatory, Requesters requesters) {
+  mandatory = mandatory && !route_.has_absent_queues;
   stats_.published(route_.exchange, route_.queues.size(), 1);
   client_.shard().counters().count_messages(protocol_, message->body().size(), 1);
   if (uncommitted_.transactional) {

@@ -143,6 +143,7 @@ class Router {
     std::vector<QueueId> queues;
     std::shared_ptr<ExchangeCounters> exchange;
     bool has_lasting_queues = false;  // At least two of the queues outlive the broker.
+    bool has_absent_queues = false;
     BatchLimit batch_limit;
   };
   // In this version of the catalog, a plain message may go to this exchange.

@@ -195,6 +195,8 @@ class Catalog {
   std::span<const CatalogQueue* const> last_routed() const { return routed_; }
   // And those that bindings lead to, but whose node is away.
   std::span<const CatalogQueue* const> last_missed() const { return missed_; }
+  // One of those is owed the message. A lossy queue that ends with its connection is not.
+  bool has_missed_owed_queue() const;
   void route(const Vhost& vhost, const Exchange& exchange, std::span<const std::string_view> keys,
              std::string_view headers, std::vector<QueueId>& out) {
     route(vhost, exchange, {.keys = keys, .headers = headers}, out);

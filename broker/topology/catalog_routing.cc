@@ -37,6 +37,12 @@ bool Catalog::route(const Vhost& vhost, const Exchange& exchange, const RoutedMe
   return by_keys;
 }
 
+bool Catalog::has_missed_owed_queue() const {
+  return std::ranges::any_of(missed_, [](const CatalogQueue* queue) {
+    return !queue->record->exclusive || !traits_of(*queue->record).is_lossy;
+  });
+}
+
 bool Catalog::visit(DestinationIndex destination) {
   std::uint64_t& visited = destinations_[destination].visited;
   if (visited == route_number_) return false;

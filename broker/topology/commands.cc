@@ -67,6 +67,7 @@ class Execution {
   static std::vector<std::string> sources_of(const BindingSet& incoming);
   void remove_queue(const Vhost& vhost, const CatalogQueue& queue, std::string_view reason,
                     std::optional<std::uint64_t> messages = {});
+  void mend_sessions(const std::function<bool(const CatalogQueue&)>& is_lost, bool may_host);
   // Those that `ends` says.
   void remove_queues(std::string_view reason, const std::function<bool(const CatalogQueue&)>& ends);
   // Auto-delete exchanges that have lost their last outgoing binding go, and with them their own
@@ -240,6 +241,32 @@ TopologyAnswer Execution::operator()(const AddNode& command) {
   return {};
 }
 
+// A session must not go on with half of its subscriptions. So its lossy queue begins anew on this
+// node if the other queue survives, and goes if the other queue is lost.
+void Execution::mend_sessions(const std::function<bool(const CatalogQueue&)>& is_lost,
+                              bool may_host) {
+  std::vector<std::pair<const Vhost*, const CatalogQueue*>> halves;
+  for (const auto& [vhost_name, vhost] : catalog_.vhosts()) {
+    for (const auto& [name, queue] : vhost->queues) {
+      const CatalogQueue* other = traits_of(*queue->record).is_lossy
+                                      ? vhost->find_queue(companion_of(*queue->record))
+                                      : nullptr;
+      if (other && is_lost(*other) != is_lost(*queue)) halves.emplace_back(&*vhost, &*queue);
+    }
+  }
+  for (const auto& [vhost, queue] : halves) {
+    const bool begins_anew = is_lost(*queue) && may_host;
+    const auto record = queue->record;
+    const BindingSet bindings = queue->incoming;
+    remove_queue(*vhost, *queue, deletion_reason::kNodeRemoved);
+    if (!begins_anew) continue;
+    state_.apply(QueuePut{record, state_.slots().allocate(), {}});
+    for (const BindingPtr& binding : bindings) {
+      if (vhost->find_exchange(binding->source)) state_.apply(BindingPut{binding});
+    }
+  }
+}
+
 TopologyAnswer Execution::operator()(const RemoveNode& command) {
   const auto is_it = [&command](const auto& each) {
     return each.second->name == command.name &&
@@ -256,10 +283,12 @@ TopologyAnswer Execution::operator()(const RemoveNode& command) {
   const auto remains = [this, number](MemberId member) {
     return node_of(member) != number && catalog_.nodes().contains(node_of(member));
   };
-  remove_queues(deletion_reason::kNodeRemoved, [&](const CatalogQueue& queue) {
+  const auto is_lost = [&](const CatalogQueue& queue) {
     return queue.members.empty() ? queue.home == number
                                  : std::ranges::none_of(queue.members, remains);
-  });
+  };
+  mend_sessions(is_lost, number != state_.self());
+  remove_queues(deletion_reason::kNodeRemoved, is_lost);
   state_.apply(NodeRemoved{number});
   return {};
 }

@@ -254,6 +254,9 @@ bool policy_reverses(const Catalog& catalog, const CatalogQueue& queue, const No
 std::size_t replicas_asked_for(const Catalog& catalog, const QueueRecord& queue, QueueType type) {
   const std::string_view key = size_key_of(type);
   if (key.empty()) return 0;
+  // State has to survive whatever the definitions survive.
+  if (purpose_of(queue.name, true) == QueuePurpose::kState)
+    return std::max(kUsual, catalog.nodes().size());
   const Vhost* vhost = catalog.find_vhost(queue.vhost);
   const PolicyMatch policies =
       vhost ? vhost->policies.match_queue(queue.name, type) : PolicyMatch{};
@@ -289,7 +292,8 @@ std::vector<MemberId> choose_replicas(const Catalog& catalog, const CatalogQueue
   std::vector<MemberId> placeholders = members;
   std::erase_if(placeholders, std::not_fn(is_forgotten));
   std::erase_if(members, is_forgotten);
-  const bool grows_freely = queue.members.empty() || queue.bootstrap_count != 0;
+  const bool grows_freely = queue.members.empty() || queue.bootstrap_count != 0 ||
+                            queue.settings->purpose == QueuePurpose::kState;
   for (const MemberId node : in_turn(catalog, {}, queue.stored_id)) {
     if (members.size() >= asked) break;
     const bool is_available = states.runs(node_of(node)) && !contains(members, node) &&

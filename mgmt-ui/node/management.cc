@@ -192,7 +192,7 @@ class Management final : public ServerExtension, private Services, private NodeL
   void route(const Vhost& vhost, const Exchange& exchange, const RoutedMessage& message,
              std::vector<QueueId>& queues) override {
     directory_.router().route(vhost, exchange, message, queues);
-    if (!directory_.router().last_missed().empty()) queues.emplace_back();
+    if (directory_.router().has_missed_owed_queue()) queues.emplace_back();
   }
   RelayRoute route_delayed(const Exchange& exchange, const Message& message) override {
     return route_after_wait(directory_.router(), exchange, QueuePurpose::kDelay, message);

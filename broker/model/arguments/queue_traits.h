@@ -18,6 +18,11 @@ struct QueueTraits {
   // A publisher can be this far ahead even of a consumer that reads at full speed.
   static constexpr std::uint64_t kBurstBytes = std::uint64_t{4} << 20;
   bool is_exported = true;
+  // It belongs to a session, whose end deletes it. Its x-expires is only for the case that the
+  // session is forgotten, and waits until the cluster can have given up the client's node.
+  bool is_of_session = false;
+  // Its subscriber has accepted that messages get lost.
+  bool is_lossy = false;
 };
 
 inline constexpr std::string_view kMqttSubscriptionPrefix = "mqtt-subscription-";
@@ -29,11 +34,22 @@ inline QueueTraits traits_of(const QueueRecord& queue) {
   if (queue.name.starts_with(kMqttSubscriptionPrefix)) {
     return {.takes_paths = true,
             .tells_expiry = true,
-            .has_short_backlog = queue.exclusive && queue.name.ends_with("qos0")};
+            .has_short_backlog = queue.exclusive && queue.name.ends_with("qos0"),
+            .is_of_session = true,
+            .is_lossy = queue.name.ends_with("qos0")};
   }
   if (queue.name.starts_with(kMqttWillPrefix) && queue.arguments.find("x-expires"))
     return {.is_exported = false};
   return {};
+}
+
+// The name of the other queue of the same session. It is empty if there can be none.
+inline std::string companion_of(const QueueRecord& queue) {
+  const QueueTraits traits = traits_of(queue);
+  if (!traits.is_of_session || queue.exclusive ||
+      !(traits.is_lossy || queue.name.ends_with("qos1")))
+    return {};
+  return queue.name.substr(0, queue.name.size() - 1) + (traits.is_lossy ? '1' : '0');
 }
 
 }  // namespace coney

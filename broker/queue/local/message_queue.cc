@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "broker/model/arguments/queue_traits.h"
 #include "broker/queue/local/queue_browser.h"
 #include "broker/queue/local/queue_measurement.h"
 #include "broker/queue/local/queue_tap.h"
@@ -189,7 +190,14 @@ bool MessageQueue::is_unused() const {
 }
 
 std::uint64_t MessageQueue::expiry() const {
-  return static_cast<std::uint64_t>(*core_.settings().expires);
+  using namespace std::chrono_literals;
+  const std::int64_t expires = *core_.settings().expires;
+  const amqp::Value* own =
+      traits_of(*record_).is_of_session ? record_->arguments.find("x-expires") : nullptr;
+  const bool awaits_nodes =
+      own && own->as_integer() == expires && host_.catalog().nodes().size() > 1;
+  return static_cast<std::uint64_t>(
+      expires + (awaits_nodes ? (host_.config().cluster.net_ticktime + 15s) / 1ms : 0));
 }
 
 void MessageQueue::arm_timer() {
