@@ -237,7 +237,7 @@ NodeParts::Failure NodeParts::make_shards() {
     shards_.push_back(std::make_unique<Shard>(local_shard(n), context_));
     context_.shards.push_back(shards_.back().get());
   }
-  mqtt_ = std::make_unique<MqttService>(*shards_.front());
+  mqtt_ = std::make_unique<MqttService>(shards_);
   context_.protocol_services.emplace_back(mqtt_.get());
   log::info(log::Category::kDefault, "{} shards", count);
   return std::nullopt;

@@ -183,7 +183,12 @@ void MqttPublisher::hold(const mqtt::Publish& publish, const ConvertedPublish& c
   Held& held = held_.emplace_back(Held{converted.message(), publish.retain});
   session_.connection().flow().mailed(credit_for_holding(*held.message));
   if (!publish.retain) return;
-  const auto stored = session_.later<>([this, &held] {
+  const auto stored = session_.later<bool>([this, &held](bool has_won) {
+    if (!has_won && MqttTrailer::of(*held.message).qos != 0) {
+      return session_.connection().disconnect(
+          mqtt::Reason::kServerUnavailable,
+          "a retained message was held up, and another has overtaken it");
+    }
     held.awaits_store = false;
     route_stored();
   });

@@ -44,10 +44,11 @@ void RetainedFeed::ask(const Lookup& lookup, bool waits,
   };
   const std::string& vhost = session_.scope().vhost_name();
   session_.hold().with_retained(
-      [query = RetainedQuery{vhost, shown_topic(session_.config(), lookup.filter), lookup.from},
+      [query =
+           RetainedQuery{vhost, shown_topic(session_.config(), lookup.filter), lookup.from, true},
        answer = waits ? session_.await<Answer>(found) : session_.later<Answer>(found),
        follows_binding = state_->followed_requests != state_->requests](RetainedStore& store) {
-        store.find(query, answer, follows_binding);
+        store.reader().find(query, answer, follows_binding);
       });
 }
 

@@ -33,7 +33,7 @@ class SessionHold {
   // overwrite newer ones. Returns false, and stops the parsing, until the claim is verified.
   bool is_verified();
 
-  // Runs `task` on the first shard, in order with the other requests of this connection. It does
+  // Runs `task` on the vhost's shard, in order with the other requests of this connection. It does
   // not run if the vhost has been deleted, which closes the connection.
   void with_retained(std::function<void(RetainedStore&)> task);
   // See RetainedStore::is_full().

@@ -89,6 +89,7 @@ struct BrowseSlice {
   std::uint64_t in_chunk = 0;  // messages that it has, or had
   std::uint64_t passed = 0;    // looked at and not wanted
   std::optional<MessagePlace> next{};  // `from` of the next slice; nullopt: that was all
+  std::uint64_t time = 0;              // The clock of a replicated queue's leader, or 0.
 };
 // Called once, on the queue's shard.
 using BrowseThen = std::function<void(BrowseSlice)>;

@@ -14,6 +14,7 @@
 #include "broker/queue/interfaces/browsing.h"
 #include "broker/queue/interfaces/queue_host.h"
 #include "broker/queue/interfaces/queue_journal.h"
+#include "broker/queue/interfaces/queue_pulse.h"
 #include "broker/queue/interfaces/stored_queue.h"
 #include "persistence/definitions/records.h"
 #include "persistence/groups/group_recovery.h"
@@ -91,6 +92,8 @@ class Queue {
   // A slice of its messages; `then` is called at once or when the disk has answered.
   // REQUIRES: serves()
   virtual void browse(const BrowseCall& call, BrowseThen then) = 0;
+  // Is null unless the queue is replicated.
+  virtual std::shared_ptr<const QueuePulse> pulse() { return nullptr; }
   // Clients of another node are gone with it: what they have comes back.
   virtual void node_lost(NodeNumber /*node*/) {}
   // True: it answers by QueueHost::answer_dead_letter() when the letter has arrived for certain.

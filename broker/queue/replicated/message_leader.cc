@@ -207,6 +207,7 @@ void MessageLeader::answer_browses() {
   assert(replica_.serves());
   for (const Browse& browse : std::exchange(browses_, {})) {
     const auto then = [this, proxy = browse.proxy, number = browse.number](BrowseSlice slice) {
+      slice.time = queue_.host().wall_time();
       replica_.send(proxy, CallAnswer{number, encode_slice(std::move(slice))});
       queue_.host().end_turn_later(queue_.id());
     };

@@ -104,6 +104,22 @@ void QueueProxy::end_turn() {
     heed_alarms();
   } while (session_.has_messages() || (local_.replica() && local_.replica()->has_messages()));
   update_state();
+  if (pulse_) update_pulse();
+}
+
+std::shared_ptr<const QueuePulse> QueueProxy::pulse() {
+  if (!pulse_) pulse_ = std::make_shared<QueuePulse>();
+  update_pulse();
+  return pulse_;
+}
+
+// The statistics are slower, but also come while this node's replica is missing or behind.
+void QueueProxy::update_pulse() {
+  const decltype(last_beat_) beat{term_,
+                                  local_.replica() ? local_.replica()->end_of_first_lane() : 0,
+                                  statistics_.counters.publish};
+  if (std::exchange(last_beat_, beat) != beat) ++pulse_->changes;
+  pulse_->has_disk_alarm = alarm_.is_of_disk();
 }
 
 bool QueueProxy::exchange_messages() {
@@ -133,6 +149,7 @@ void QueueProxy::hear(NodeNumber from, const LeaderMessage& message) {
   const bool leads = std::holds_alternative<LeadsNotice>(message.what) && message.term > term_;
   if (leads) calls_.forget_timed_out();
   if (leads && term_ != 0) is_attaching_again_ = true;
+  if (leads && std::exchange(was_surveyed_, false) && pulse_) ++pulse_->history;
   if (leads && term_ == 0) links_.note_bootstrapped(stored_id_);
   if (leads && std::exchange(term_, message.term) != 0) consumers_.cancel_on_failover();
   const bool may_subscribe = std::holds_alternative<LeadsNotice>(message.what) ||
@@ -281,6 +298,7 @@ void QueueProxy::hear(const SurveyMessage& message) {
 }
 
 void QueueProxy::act_on(const std::optional<ReplicaReports>& reports) {
+  was_surveyed_ = true;
   const std::optional<Takeover> takeover = reports ? plan_takeover(*reports) : std::nullopt;
   if (!takeover) return;
   if (std::ranges::count(takeover->partial_copies, links_.member()) != 0) {

@@ -3,6 +3,7 @@
 // requests to the leader, and repeats unanswered requests to the next leader, so clients notice
 // only a pause. If this node has a replica, the proxy owns it. Used on the queue's shard.
 
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <vector>
@@ -62,6 +63,7 @@ class QueueProxy : public Queue, private SessionClients {
   std::optional<QueueAnswer> call(const QueueCall& call, QueueCaller&& caller) override;
   void browse(const BrowseCall& call, BrowseThen then) override;
   void dead_letter_arrived(QueuePosition position, QueueId by, bool accepted) override;
+  std::shared_ptr<const QueuePulse> pulse() override;
   void retry_dead_letters() override;
   void on_time() override;
   void end_turn() override;
@@ -102,6 +104,7 @@ class QueueProxy : public Queue, private SessionClients {
   void hear(NodeNumber from, const LeaderMessage& message);
   void ask_who_leads();
   void update_state();
+  void update_pulse();
   void wake_replica();
   void give_up_replica();
   std::optional<ReplicaReport> survey_report() const;
@@ -131,6 +134,9 @@ class QueueProxy : public Queue, private SessionClients {
   bool are_statistics_stale_ = true;  // None has come since the link to the leader was opened.
   bool has_been_away_ = false;        // This node has restarted, or has lost its link to a leader.
   bool is_attaching_again_ = false;   // The leader may be about to cancel consumers.
+  bool was_surveyed_ = false;         // Since the last new leader. Each takeover follows a survey.
+  std::shared_ptr<QueuePulse> pulse_;
+  std::array<std::uint64_t, 3> last_beat_{};  // What QueuePulse::changes stands for.
   bool has_had_consumers_ = false;
   std::uint64_t abandoned_at_ = UINT64_MAX;  // Milliseconds of QueueHost::uptime().
 };

@@ -79,6 +79,7 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   std::size_t resign();
   // Meaningful on the leader.
   GroupStatus status() const;
+  QueuePosition end_of_first_lane() { return copied_.lacks_from(0); }
   RaftTerm raft_term() const { return raft_->term(); }
   const ReplicaCensus& census() const { return census_; }
   bool votes_here() const { return !has_stopped() && census_.votes_here(); }

@@ -169,6 +169,7 @@ void visit_parts(auto& fields, Part<BrowseSlice> auto& one) {
   fields(one.in_chunk);
   fields(one.passed);
   fields(one.next);
+  fields(one.time);
 }
 
 // ---- statistics ----

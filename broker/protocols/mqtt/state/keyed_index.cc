@@ -1,7 +1,10 @@
 #include "broker/protocols/mqtt/state/keyed_index.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cassert>
+#include <charconv>
 #include <tuple>
 
 #include "amqp/properties.h"
@@ -12,10 +15,20 @@ namespace {
 constexpr std::uint8_t kKeyedFormat = 1;
 constexpr std::uint64_t kBytesPerGarbage = 128;  // Besides those of its message.
 
+// A stamp from a lost history may be beyond the message's position.
+KeyVersion version_by_time(std::string_view stamp, QueuePosition position) {
+  KeyVersion version{position, UINT64_MAX};
+  if (const std::size_t dot = stamp.find('.'); dot != std::string_view::npos) {
+    std::from_chars(stamp.data(), stamp.data() + dot, version.epoch);
+    std::from_chars(stamp.data() + dot + 1, stamp.data() + stamp.size(), version.nonce);
+  }
+  return {std::min(version.epoch, position), version.nonce};
+}
+
 }  // namespace
 
 // The priority keeps all messages in one lane, even under a leader that does not know the queue.
-MessageRef KeyedRecord::encode() const {
+MessageRef KeyedRecord::encode(std::optional<KeyVersion> stamp) const {
   std::string head, header;
   amqp::Encoder to(head);
   to.u8(kKeyedFormat);
@@ -25,7 +38,8 @@ MessageRef KeyedRecord::encode() const {
   to.long_string(key);
   const std::size_t size = head.size() + value.value_or("").size();
   amqp::encode_content_header(header, size, {.delivery_mode = 2, .priority = 0});
-  MessageBuilder builder("", "", header, size, true);
+  MessageBuilder builder("", stamp ? fmt::format("{}.{}", stamp->epoch, stamp->nonce) : "", header,
+                         size, true);
   builder.append(head);
   builder.append(value.value_or(""));
   return builder.finish();
@@ -56,6 +70,8 @@ std::optional<KeyedIndex::Replaced> KeyedIndex::apply(QueuePosition position,
   highest_epoch_ = std::max(highest_epoch_, record->version.epoch);
   Entry entry{record->version, position, static_cast<std::uint32_t>(message->body().size()),
               !record->value};
+  if (topics_ && entry.version == KeyVersion{})
+    entry.version = version_by_time(message->routing_key(), position);
   const auto [at, is_new] = entries_.try_emplace(std::string(record->key));
   Entry& known = at->second;
   // Adding 1 puts kNotLogged first: what is logged with the same version was written later.
@@ -65,12 +81,14 @@ std::optional<KeyedIndex::Replaced> KeyedIndex::apply(QueuePosition position,
   Replaced replaced{record->key};
   if (!loses && !is_new && !known.is_tombstone) {
     uncount(known);
+    if (topics_) topics_->remove(at->first, known.position);
     discard(known, record->key, now);
     replaced.before = std::move(known);
   }
   if (loses || entry.is_tombstone) discard(entry, record->key, now);
   if (loses) return std::nullopt;
   if (!entry.is_tombstone) {
+    if (topics_) topics_->add(at->first, position);
     ++count_;
     bytes_ += entry.size;
     // Fetching a small message reads its whole chunk, so large ones must leave room for it.
@@ -98,9 +116,13 @@ void KeyedIndex::discard(const Entry& entry, std::string_view key, std::uint64_t
 }
 
 void KeyedIndex::sort_garbage() {
-  std::sort(garbage_.begin(), garbage_.end(), [](const Garbage& a, const Garbage& b) {
-    return a.message.position < b.message.position;
-  });
+  // A tombstone may hide a value that follows it.
+  const auto rank_of = [this](const Garbage& each) {
+    return std::tuple(each.tombstone_of.has_value(), each.message.position + 1 == end_,
+                      each.message.position);
+  };
+  std::sort(garbage_.begin(), garbage_.end(),
+            [&rank_of](const Garbage& a, const Garbage& b) { return rank_of(a) < rank_of(b); });
 }
 
 std::vector<ReadyMessage> KeyedIndex::due_garbage(std::uint64_t since, std::size_t most) const {

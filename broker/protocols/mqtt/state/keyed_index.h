@@ -4,10 +4,15 @@
 //
 // The body of a message is: the format (1), a byte that is 1 for a tombstone, the version's epoch
 // and nonce (u64 each), the key with its length (u32), and the value. Numbers are big-endian.
+//
+// The message of a topic has the version 0, and is newer than all that were written before it. It
+// may have a *stamp*, which says when that was, and otherwise its position does. The stamp is the
+// routing key, so release 0.4.0 ignores it.
 
 #include <compare>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -15,6 +20,7 @@
 
 #include "broker/base/fifo.h"
 #include "broker/model/message/message.h"
+#include "broker/protocols/mqtt/state/topic_lookup.h"
 #include "broker/queue/core/message_lane.h"
 
 namespace coney {
@@ -31,7 +37,7 @@ struct KeyedRecord {
   KeyVersion version{};
   std::optional<std::string_view> value{};  // A tombstone has none.
 
-  MessageRef encode() const;
+  MessageRef encode(std::optional<KeyVersion> stamp = {}) const;
   static std::optional<KeyedRecord> decode(const Message& message);
 };
 
@@ -53,7 +59,14 @@ class KeyedIndex {
   using Entries = std::map<std::string, Entry, std::less<>>;
 
   // Keeps the messages of the winners in memory, up to this many bytes.
-  explicit KeyedIndex(std::uint64_t cache_bytes) : cache_bytes_(cache_bytes) {}
+  explicit KeyedIndex(std::uint64_t cache_bytes, bool has_topics = false)
+      : cache_bytes_(cache_bytes),
+        topics_(has_topics ? std::make_unique<TopicLookup>() : nullptr) {}
+  KeyedIndex empty_copy() const { return KeyedIndex(cache_bytes_, topics_ != nullptr); }
+
+  // Has the keys with a value. REQUIRES: the keys are topics.
+  const TopicLookup& topics() const { return *topics_; }
+  bool is_all_cached() const { return cached_ == bytes_; }
 
   // Includes tombstones.
   const Entries& entries() const { return entries_; }
@@ -97,6 +110,7 @@ class KeyedIndex {
   void uncount(const Entry& entry);
 
   std::uint64_t cache_bytes_;
+  std::unique_ptr<TopicLookup> topics_;
   Entries entries_;
   Fifo<Garbage> garbage_;
   std::uint64_t count_ = 0, bytes_ = 0, cached_ = 0, garbage_bytes_ = 0, highest_epoch_ = 0;

@@ -6,6 +6,9 @@
 
 #include "broker/base/log/log.h"
 #include "broker/client/submit.h"
+#include "broker/shard/peer_links.h"
+#include "broker/shard/server_context.h"
+#include "broker/shard/shard_queues.h"
 #include "broker/shard/shard_routes.h"
 
 namespace coney {
@@ -30,15 +33,14 @@ std::shared_ptr<const ExchangeRecord> identity_of_vhost(Shard& shard, const std:
 
 }  // namespace
 
-KeyedLog::KeyedLog(Shard& shard, std::string vhost, std::string_view queue,
-                   std::uint64_t cache_bytes, Observer observer)
+KeyedLog::KeyedLog(Shard& shard, std::string vhost, std::string_view queue, KeyedIndex empty,
+                   Observer observer)
     : shard_(shard),
       vhost_(std::move(vhost)),
       queue_name_(queue),
-      cache_bytes_(cache_bytes),
       observer_(std::move(observer)),
       vhost_identity_(identity_of_vhost(shard, vhost_)),
-      index_(cache_bytes) {}
+      index_(std::move(empty)) {}
 
 bool KeyedLog::has_lost_vhost() const {
   return !vhost_identity_ || vhost_identity_ != identity_of_vhost(shard_, vhost_);
@@ -56,6 +58,27 @@ bool KeyedLog::is_current() const {
          indexed_queue_ == (queue ? queue->stored_id : StoredQueueId{});
 }
 
+// A clock that is wrong may be corrected at any time.
+bool KeyedLog::has_news() const {
+  const CatalogQueue* queue = find_queue();
+  if (!is_loaded_ || indexed_queue_ != (queue ? queue->stored_id : StoredQueueId{})) return true;
+  return queue && shard_.is_in_cluster() &&
+         (!pulse_ || has_failed_round_ || pulse_->changes != read_changes_ ||
+          clock_difference() != 0);
+}
+
+std::int64_t KeyedLog::clock_difference() const {
+  constexpr std::int64_t kUsual = 2000;
+  if (!leaders_clock_) return 0;
+  const auto ahead =
+      static_cast<std::int64_t>(*leaders_clock_ + shard_.uptime() - shard_.wall_time());
+  return std::abs(ahead) > kUsual ? ahead : 0;
+}
+
+bool KeyedLog::is_full() const {
+  return write_bytes_ >= kMostWaitingBytes;
+}
+
 // ---- requests ----
 
 void KeyedLog::catch_up(std::function<void(bool)> then, LogReading reading) {
@@ -71,15 +94,52 @@ void KeyedLog::catch_up(std::function<void(bool)> then, LogReading reading) {
 }
 
 void KeyedLog::write(const KeyedRecord& record, std::function<void()> then) {
+  add({record.encode(), [then = std::move(then)](bool /*has_won*/) { then(); }});
+}
+
+void KeyedLog::remove_as_known(std::string_view topic) {
+  const KeyedIndex::Entry* known = index_.find(topic);
+  if (known)
+    add({KeyedRecord{topic}.encode(may_stamp() ? std::optional(known->version) : std::nullopt),
+         [](bool /*has_won*/) {}});
+}
+
+// Older nodes would choose other winners.
+bool KeyedLog::may_stamp() const {
+  return versions_of(shard_.server().cluster.links).all_have(link_version::kEpochs);
+}
+
+void KeyedLog::add(Write write) {
   shard_.check_thread();
-  writes_.push_back({record.encode(), std::move(then)});
-  set_write_bytes(write_bytes_ + writes_.back().message->size() + kBytesPerRequest);
+  writes_.push_back(std::move(write));
+  set_write_bytes(write_bytes_ + writes_.back().message->body().size() + kBytesPerRequest);
   begin_round();
+}
+
+void KeyedLog::write_newest(const KeyedRecord& record, std::function<void(bool)> then) {
+  Write write{record.encode(), std::move(then), shard_.is_in_cluster() && may_stamp(),
+              shard_.uptime()};
+  if (write.needs_stamp && is_loaded_) write.old_stamp = KeyVersion{index_.end()};
+  add(std::move(write));
+}
+
+// The clock decides only between writes that have seen the same log.
+void KeyedLog::stamp(Write& write) {
+  constexpr std::uint64_t kHeldUp = 1000;  // Milliseconds.
+  if (!std::exchange(write.needs_stamp, false)) return;
+  const std::uint64_t age = shard_.uptime() - write.since;
+  if (age < kHeldUp) write.old_stamp.reset();
+  const std::uint64_t time =
+      shard_.wall_time() + static_cast<std::uint64_t>(clock_difference()) - age;
+  const KeyVersion wanted{write.old_stamp ? write.old_stamp->epoch : index_.end(), time};
+  last_stamp_ = std::max(last_stamp_, wanted);
+  write.message = KeyedRecord::decode(*write.message)->encode(last_stamp_);
 }
 
 void KeyedLog::set_write_bytes(std::uint64_t bytes) {
   write_bytes_ = bytes;
-  if ((bytes >= kMostWaitingBytes) != is_full()) *is_full_ = !is_full();
+  const bool holds_back = is_full() || (pulse_ && pulse_->has_disk_alarm);
+  if (*is_full_ != holds_back) *is_full_ = holds_back;
 }
 
 void KeyedLog::answer(const std::vector<Reader>& readers, bool has_read, bool has_marked) {
@@ -100,9 +160,13 @@ void KeyedLog::write_transient(const KeyedRecord& record, std::function<void()> 
 void KeyedLog::fetch(QueuePosition position, std::function<void(MessageRef)> then) {
   const CatalogQueue* queue = find_queue();
   if (!queue || !queue->id.valid()) return then({});
-  const auto take = [self = shared_from_this(), position,
+  const auto take = [alive = weak_from_this(), position,
                      then = std::move(then)](const BrowseSlice& slice) {
-    self->fetched_ = messages_in(slice);
+    const auto self = alive.lock();
+    if (!self) return;
+    constexpr std::size_t kMostFetched = 4;
+    if (self->fetched_.size() == kMostFetched) self->fetched_.erase(self->fetched_.begin());
+    self->fetched_.push_back(messages_in(slice));
     then(self->find_fetched(position));
   };
   shard_.post(queue->id.shard, BrowseMail{queue->id,
@@ -111,23 +175,26 @@ void KeyedLog::fetch(QueuePosition position, std::function<void(MessageRef)> the
 }
 
 MessageRef KeyedLog::find_fetched(QueuePosition position) const {
-  const auto found = std::ranges::lower_bound(
-      fetched_, position, {}, [](const BrowsedMessage& each) { return each.place.position; });
-  return found != fetched_.end() && found->place.position == position ? found->message
-                                                                      : MessageRef();
+  for (const std::vector<BrowsedMessage>& chunk : fetched_) {
+    const auto found = std::ranges::lower_bound(
+        chunk, position, {}, [](const BrowsedMessage& each) { return each.place.position; });
+    if (found != chunk.end() && found->place.position == position) return found->message;
+  }
+  return {};
 }
 
 void KeyedLog::tick() {
   constexpr std::uint64_t kPatience = 8000;  // Milliseconds; a login waits a little longer.
   has_failed_write_ = false;
-  fetched_ = {};
+  fetched_.clear();
   const CatalogQueue* queue = find_queue();
   if (round_ && round_->queue.valid() && (!queue || queue->id != round_->queue)) end_round(false);
   if (round_ && shard_.uptime() > round_->began_at + kPatience) {
     std::ranges::move(std::exchange(round_->readers, {}), std::back_inserter(readers_));
     answer(std::exchange(readers_, {}), false, false);
   }
-  if (!round_ && (!writes_.empty() || !is_current())) catch_up([](bool) {});
+  if (!round_ && (!writes_.empty() || has_news())) catch_up([](bool) {});
+  set_write_bytes(write_bytes_);
   collect_garbage();
 }
 
@@ -148,15 +215,17 @@ void KeyedLog::begin_round() {
   const std::size_t writable = has_failed_write_ ? 0 : writes_.size();
   if (round_ || (readers_.empty() && writable == 0)) return;
   round_ = std::make_shared<Round>(Round{.began_at = shard_.uptime()});
-  for (std::size_t bytes = 0;
-       round_->writes != std::min(writable, kMostWrites) && bytes < kMostBytes;)
+  for (std::size_t bytes = 0; round_->writes != std::min(writable, kMostWrites) &&
+                              bytes < kMostBytes && !writes_[round_->writes].needs_stamp;)
     bytes += writes_[round_->writes++].message->size();
+  round_->waiting = writable - round_->writes;
+  round_->last_stamp = last_stamp_;
   const bool has_earlier_writes = round_->writes < std::min(writable, writes_before_readers_);
   if (!has_earlier_writes) round_->readers = std::exchange(readers_, {});
   const auto leaves_mark = [](const Reader& each) { return each.reading.leaves_mark; };
   round_->marks = std::ranges::any_of(round_->readers, leaves_mark) ? 1 : 0;
   writes_before_readers_ -= std::min(writes_before_readers_, round_->writes);
-  round_->creates = std::exchange(readers_create_, false) || round_->writes != 0;
+  round_->creates = std::exchange(readers_create_, false) || writable != 0;
   use_queue();
 }
 
@@ -165,6 +234,7 @@ void KeyedLog::use_queue() {
   const CatalogQueue* queue = find_queue();
   if (const StoredQueueId id = queue ? queue->stored_id : StoredQueueId{}; id != indexed_queue_) {
     indexed_queue_ = id;
+    pulse_.reset();
     is_loaded_ = false;
   }
   if (!queue && round_->creates) {
@@ -174,17 +244,35 @@ void KeyedLog::use_queue() {
                   in_this_round(&KeyedLog::on_declared));
   }
   if (!queue) {
-    if (!is_loaded_) replace_index(KeyedIndex(cache_bytes_));
+    if (!is_loaded_) replace_index(index_.empty_copy());
     return end_round(true);
   }
   if (!queue->id.valid()) return end_round(false);
   round_->queue = queue->id;
+  if (!pulse_ && !queue->members.empty() && !std::exchange(round_->has_asked_for_pulse, true))
+    return ask_for_pulse();
+  if (pulse_) read_changes_ = pulse_->changes;
   round_->end_before = is_loaded_ ? index_.end() : 0;
   if (round_->writes + round_->marks == 0) return count();
   std::vector<MessageRef> messages;
   for (std::size_t n = 0; n != round_->writes; ++n) messages.push_back(writes_[n].message);
   if (round_->marks != 0) messages.push_back(KeyedRecord{kMarkKey}.encode());
   shard_.publish_to(queue->id, std::move(messages), in_this_round(&KeyedLog::on_published));
+}
+
+void KeyedLog::ask_for_pulse() {
+  Shard* const home = shard_.server().shards.at(static_cast<std::size_t>(round_->queue.shard));
+  home->deliver_task([home, id = round_->queue, then = in_this_round(&KeyedLog::on_pulse)] {
+    Queue* const queue = home->queues().find(id);
+    then(queue ? queue->pulse() : nullptr);
+  });
+}
+
+// A queue that is about to be replicated has no pulse yet.
+void KeyedLog::on_pulse(const std::shared_ptr<const QueuePulse>& pulse) {
+  pulse_ = pulse;
+  read_history_ = pulse ? pulse->history.load() : 0;
+  use_queue();
 }
 
 void KeyedLog::on_declared(const TopologyAnswer& /*answer*/) {
@@ -217,7 +305,7 @@ void KeyedLog::on_counted(const QueueAnswer& answer) {
 // before the reader gets there.
 void KeyedLog::read() {
   if (is_loaded_) return browse(MessagePlace{0, index_.end()});
-  round_->rebuilt = std::make_unique<KeyedIndex>(cache_bytes_);
+  round_->rebuilt = std::make_unique<KeyedIndex>(index_.empty_copy());
   browse(std::nullopt);
 }
 
@@ -230,6 +318,12 @@ void KeyedLog::browse(std::optional<MessagePlace> from) {
 
 void KeyedLog::on_slice(const BrowseSlice& slice) {
   if (slice.gone || (slice.failed && !slice.is_damaged)) return end_round(false);
+  if (pulse_ && read_history_ != pulse_->history) {
+    read_history_ = pulse_->history;
+    is_loaded_ = false;
+    return read();
+  }
+  if (slice.time != 0) leaders_clock_ = slice.time - shard_.uptime();
   if (slice.is_damaged) {
     log::error(log::Category::kStorage, "{} messages of queue '{}' in vhost '{}' are damaged",
                slice.in_chunk, queue_name_, vhost_);
@@ -278,9 +372,11 @@ void KeyedLog::replace_index(KeyedIndex rebuilt) {
   }
   const KeyedIndex old = std::exchange(index_, std::move(rebuilt));
   is_loaded_ = true;
+  first_live_epoch_ = index_.next_epoch();
+  last_stamp_ = std::min(last_stamp_, KeyVersion{index_.end(), last_stamp_.nonce});
   ++rebuilds_;
   ++marks_;
-  fetched_ = {};
+  fetched_.clear();
   if (!observer_) return;
   for (const auto& [key, entry] : old.entries()) {
     if (!entry.is_tombstone && !index_.find(key)) observer_(key, &entry, nullptr);
@@ -290,18 +386,26 @@ void KeyedLog::replace_index(KeyedIndex rebuilt) {
   }
 }
 
+bool KeyedLog::is_overtaken(const Write& write) const {
+  if (!write.old_stamp) return false;
+  const auto winner = index_.entries().find(KeyedRecord::decode(*write.message)->key);
+  return winner != index_.entries().end() && winner->second.version > round_->last_stamp;
+}
+
 // A write that was not read back is repeated, which changes nothing.
 void KeyedLog::end_round(bool has_read) {
   const auto keep = shared_from_this();
   const std::shared_ptr<Round> round = round_;
-  has_failed_write_ = has_failed_write_ || (!has_read && round->writes != 0);
+  has_failed_write_ = has_failed_write_ || (!has_read && round->writes + round->waiting != 0);
+  has_failed_round_ = !has_read;
+  for (std::size_t n = 0; has_read && n != round->waiting; ++n) stamp(writes_[round->writes + n]);
   // What the callers ask for now goes into one round.
   for (round->writes = has_read ? round->writes : 0; round->writes != 0;) {
     --round->writes;
-    const std::function<void()> then = std::move(writes_.front().then);
-    set_write_bytes(write_bytes_ - writes_.front().message->size() - kBytesPerRequest);
+    const Write write = std::move(writes_.front());
+    set_write_bytes(write_bytes_ - write.message->body().size() - kBytesPerRequest);
     writes_.pop_front();
-    then();
+    write.then(!is_overtaken(write));
   }
   answer(std::exchange(round->readers, {}), has_read, !round->has_failed_mark);
   round_.reset();

@@ -18,6 +18,7 @@
 #include "broker/base/fifo.h"
 #include "broker/protocols/mqtt/state/keyed_index.h"
 #include "broker/queue/interfaces/browsing.h"
+#include "broker/queue/interfaces/queue_pulse.h"
 #include "broker/shard/shard.h"
 
 namespace coney {
@@ -37,7 +38,7 @@ class KeyedLog : public std::enable_shared_from_this<KeyedLog> {
   using Observer = std::function<void(std::string_view key, const KeyedIndex::Entry* before,
                                       const KeyedIndex::Entry* now)>;
 
-  KeyedLog(Shard& shard, std::string vhost, std::string_view queue, std::uint64_t cache_bytes,
+  KeyedLog(Shard& shard, std::string vhost, std::string_view queue, KeyedIndex empty,
            Observer observer = {});
 
   const KeyedIndex& index() const { return index_; }
@@ -45,9 +46,14 @@ class KeyedLog : public std::enable_shared_from_this<KeyedLog> {
   bool has_lost_vhost() const;
   // Grows with each mark that this node reads, and whenever it may have missed one.
   std::uint64_t marks() const { return marks_; }
+  // Entries with a lower epoch were there when this node last read the whole log, so they may come
+  // from a backup or from another history.
+  std::uint64_t first_live_epoch() const { return first_live_epoch_; }
+  // The milliseconds by which the clock of the log's leader is ahead, or 0 if the clocks agree.
+  std::int64_t clock_difference() const;
   // So many bytes wait to be stored that nobody should begin further work that writes.
-  bool is_full() const { return *is_full_; }
-  // The same for any thread.
+  bool is_full() const;
+  // For any thread: the log is full, or needs a disk that has an alarm.
   std::shared_ptr<const std::atomic<bool>> fullness() const { return is_full_; }
 
   // Calls `then(true)` when the index has all changes that were stored before this call, on any
@@ -56,12 +62,19 @@ class KeyedLog : public std::enable_shared_from_this<KeyedLog> {
   // Tries until the change is stored, and calls `then` when the index has seen it. Changes are
   // stored in order. The index tells whether the change has won.
   void write(const KeyedRecord& record, std::function<void()> then);
-  // The same for a change that need not outlive this process. Outside a cluster, it stays off the
-  // disk unless the disk has a value that it must hide.
+  // The same for a change without a version, which is to replace all that was stored before this
+  // call.
+  // `then` gets false if the change was held up, as by a partition, and a change that may be newer
+  // has won.
+  void write_newest(const KeyedRecord& record, std::function<void(bool)> then);
+  // Removes the present value of a topic, and none that replaces it.
+  void remove_as_known(std::string_view topic);
+  // As write(), for a change that need not outlive this process. Outside a cluster, it stays off
+  // the disk unless the disk has a value that it must hide.
   void write_transient(const KeyedRecord& record, std::function<void()> then);
   // Gets the message of an entry that is not cached. It is null if the message is gone.
   void fetch(QueuePosition position, std::function<void(MessageRef)> then);
-  // Returns the message if it has come with the last fetch(), and otherwise null.
+  // Returns the message if it has come with a recent fetch(), and otherwise null.
   MessageRef find_fetched(QueuePosition position) const;
 
   // While this is set, up to 16 MiB of garbage stay, so that tombstones hide late writes.
@@ -72,7 +85,11 @@ class KeyedLog : public std::enable_shared_from_this<KeyedLog> {
  private:
   struct Write {
     MessageRef message;
-    std::function<void()> then;
+    std::function<void(bool)> then;
+    bool needs_stamp = false;  // It waits until a round has read the log.
+    std::uint64_t since = 0;   // An uptime.
+    // The end of the log at that time, if it was known. It stays only if the write is held up.
+    std::optional<KeyVersion> old_stamp{};
   };
   struct Reader {
     std::function<void(bool)> then;
@@ -80,8 +97,11 @@ class KeyedLog : public std::enable_shared_from_this<KeyedLog> {
   };
   struct Round {
     std::vector<Reader> readers;
-    std::size_t writes = 0;  // The first of writes_.
-    std::size_t marks = 0;   // 1 if a mark follows the writes.
+    std::size_t writes = 0;   // The first of writes_.
+    std::size_t marks = 0;    // 1 if a mark follows the writes.
+    std::size_t waiting = 0;  // The writes behind those when the round began.
+    KeyVersion last_stamp{};  // No write of this node in the log has a higher one.
+    bool has_asked_for_pulse = false;
     bool has_failed_mark = false;
     bool creates = false;
     QueuePosition end_before = 0;
@@ -96,10 +116,17 @@ class KeyedLog : public std::enable_shared_from_this<KeyedLog> {
   template <typename Answer>
   std::function<void(Answer)> in_this_round(void (KeyedLog::*step)(const Answer&));
 
+  void add(Write write);
   void set_write_bytes(std::uint64_t bytes);
   void answer(const std::vector<Reader>& readers, bool has_read, bool has_marked);
   void begin_round();
   void use_queue();
+  void ask_for_pulse();
+  void on_pulse(const std::shared_ptr<const QueuePulse>& pulse);
+  bool has_news() const;
+  bool may_stamp() const;
+  void stamp(Write& write);
+  bool is_overtaken(const Write& write) const;
   void on_declared(const TopologyAnswer& answer);
   void on_published(const PublishAnswer& answer);
   void count();
@@ -115,7 +142,6 @@ class KeyedLog : public std::enable_shared_from_this<KeyedLog> {
   Shard& shard_;
   const std::string vhost_;
   const std::string_view queue_name_;
-  const std::uint64_t cache_bytes_;
   const Observer observer_;
   const std::shared_ptr<const ExchangeRecord> vhost_identity_;
 
@@ -123,8 +149,15 @@ class KeyedLog : public std::enable_shared_from_this<KeyedLog> {
   StoredQueueId indexed_queue_{};
   std::uint64_t rebuilds_ = 0, marks_ = 0;
   bool is_loaded_ = false;
+  std::shared_ptr<const QueuePulse> pulse_;
+  std::uint64_t read_changes_ = 0, read_history_ = 0;  // Of the pulse.
+  bool has_failed_round_ = false;
+  std::uint64_t first_live_epoch_ = 0;
+  std::optional<std::uint64_t> leaders_clock_;  // Its time minus this shard's uptime.
+  KeyVersion last_stamp_;
 
-  std::vector<BrowsedMessage> fetched_;  // The last chunk that fetch() has read, until a tick.
+  std::vector<std::vector<BrowsedMessage>>
+      fetched_;  // The last chunks that fetch() has read, until a tick.
   Fifo<Write> writes_;
   std::vector<Reader> readers_;
   std::uint64_t write_bytes_ = 0, reader_bytes_ = 0;  // Of all that wait, in a round or for one.

@@ -14,7 +14,8 @@ namespace coney {
 struct RetainedQuery {
   std::string vhost;
   std::string filter;
-  std::string from{};  // `next` of the previous page.
+  std::string from{};            // `next` of the previous page.
+  bool takes_any_order = false;  // Otherwise the messages come in the order of their topics.
 };
 struct RetainedMessage {
   std::string topic;
@@ -22,7 +23,7 @@ struct RetainedMessage {
 };
 // A page may be empty and still have a next one.
 struct RetainedPage {
-  std::vector<RetainedMessage> messages{};  // In the order of their topics.
+  std::vector<RetainedMessage> messages{};
   std::optional<std::string> next{};
 };
 

@@ -2,8 +2,8 @@
 // The node's access to the state of MQTT that outlives connections and nodes: sessions with their
 // wills, and retained messages. Each vhost keeps them in two keyed logs (keyed_log.h).
 //
-// The service runs on the first shard. Any thread may call the methods, which return at once. Each
-// `then` is called once on the first shard, unless the node stops, and must not wait there. It gets
+// Each vhost belongs to one shard. Any thread may call the methods, which return at once. Each
+// `then` is called once on that shard, unless the node stops, and must not wait there. It gets
 // nullopt or false if the state could not be reached, as without a majority. That may take a
 // minute.
 
@@ -11,7 +11,6 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -22,7 +21,6 @@
 
 namespace coney {
 
-class RetainedStore;
 class SessionStore;
 class Shard;
 
@@ -31,8 +29,8 @@ class MqttService {
   template <typename Answer>
   using Then = std::function<void(std::optional<Answer>)>;
 
-  // The destructor does not use the shard.
-  explicit MqttService(Shard& shard);
+  // The destructor does not use the shards.
+  explicit MqttService(const std::vector<std::unique_ptr<Shard>>& shards);
   ~MqttService();
 
   // ---- for operators ----
@@ -49,31 +47,27 @@ class MqttService {
   // Counts the times that this node of a cluster has stood still, including one that the service
   // has not noticed yet. It answers at once.
   std::uint32_t stalls(std::chrono::steady_clock::time_point now) const;
+  // The node has stood still a moment ago, so a packet that it reads now may be old.
+  bool has_just_paused(std::chrono::steady_clock::time_point now) const;
   // The sums of MqttTraffic::counts on this node.
   auto& traffic() { return traffic_; }
-  // Runs `task` on the first shard. Tasks of one thread run in order.
+  // Runs `task` on the vhost's shard. Tasks of one thread run in order.
   void with_sessions(std::string vhost, std::function<void(SessionStore&)> task);
 
  private:
-  struct Stores {
-    std::shared_ptr<SessionStore> sessions;
-    std::shared_ptr<RetainedStore> retained;
-  };
+  class Part;
 
-  void with_retained(std::string vhost, std::function<void(RetainedStore&)> task);
-  Stores& stores_of(const std::string& vhost);
-  void keep_ticking();
+  Part& part_for(const std::string& vhost) const;
+  void watch_node();
   void find_stores();
-  void tick();
 
-  Shard& shard_;
-  std::map<std::string, Stores> stores_;  // By vhost.
+  Shard& shard_;                              // The first one.
+  std::vector<std::unique_ptr<Part>> parts_;  // By shard.
   std::uint64_t catalog_version_ = 0;
   unsigned ticks_ = 0;
-  bool is_ticking_ = false;
   std::array<std::atomic<std::uint64_t>, MqttTraffic::kTopics.size()> traffic_{};
   std::atomic<std::uint32_t> stalls_{0};
-  std::atomic<std::chrono::steady_clock::time_point> last_tick_{};
+  std::atomic<std::chrono::steady_clock::time_point> last_tick_{}, paused_until_{};
 };
 
 }  // namespace coney

@@ -19,15 +19,9 @@
 #include <vector>
 
 #include "broker/protocols/mqtt/state/keyed_log.h"
-#include "broker/protocols/mqtt/state/mqtt_listings.h"
+#include "broker/protocols/mqtt/state/retained_reader.h"
 
 namespace coney {
-
-// Returns the first entry from `at` on whose key `filter` matches, or the end. It skips whole
-// subtrees, and gives up when it has used `steps` up, in which case the result need not match.
-KeyedIndex::Entries::const_iterator find_match(const KeyedIndex::Entries& entries,
-                                               KeyedIndex::Entries::const_iterator at,
-                                               std::string_view filter, std::size_t& steps);
 
 class RetainedStore : public std::enable_shared_from_this<RetainedStore> {
  public:
@@ -35,11 +29,13 @@ class RetainedStore : public std::enable_shared_from_this<RetainedStore> {
 
   // A null message or one with an empty body deletes the topic's message. So does a message beyond
   // the vhost's limits, with a warning. `then` is called when the change is stored and the message
-  // may be routed, which may take for ever. These calls are in order.
-  void put(const std::string& topic, const MessageRef& message, std::function<void()> then);
+  // may be routed, which may take for ever. These calls are in order, and are as in
+  // KeyedLog::write_newest().
+  using Stored = std::function<void(bool)>;
+  void put(const std::string& topic, const MessageRef& message, Stored then);
   // The same for a caller that routes on this shard. Its mail leaves before a later put() is
   // answered, so the client's next message cannot overtake the will.
-  void put_will(const std::string& topic, const MessageRef& message, std::function<void()> then);
+  void put_will(const std::string& topic, const MessageRef& message, Stored then);
   // Calls `then` behind those of all put() so far, or once the store has been stuck for five
   // seconds.
   void after_puts(std::function<void()> then);
@@ -47,41 +43,35 @@ class RetainedStore : public std::enable_shared_from_this<RetainedStore> {
   bool is_full() const { return log_->is_full(); }
   std::shared_ptr<const std::atomic<bool>> fullness() const { return log_->fullness(); }
 
-  // See MqttService. With `follows_binding`, that binding gets each message that is stored later.
-  void find(RetainedQuery query, std::function<void(std::optional<RetainedPage>)> then,
-            bool follows_binding = false);
-  void list(std::string parent,
-            std::function<void(std::optional<std::vector<RetainedBranch>>)> then);
-  void tick();
+  RetainedReader& reader() { return reader_; }
+  // See KeyedLog::keep_garbage().
+  void tick(bool expects_late_writes);
   std::uint64_t count() const { return log_->index().count(); }
 
  private:
-  struct Search;
   struct Put {
-    std::function<void()> then;
+    Stored then;
     std::uint64_t since = 0;               // An uptime.
     std::optional<std::uint64_t> marks{};  // KeyedLog::marks() when the change was stored.
+    bool has_won = true;
   };
   struct Follower {
     std::function<void()> then;
     std::uint64_t puts = 0;  // It waits until so many have been answered.
   };
 
-  std::function<void()> in_next_turn(std::function<void()> then);
-  void write(const std::string& topic, const MessageRef& message, std::function<void()> then);
+  void write(const std::string& topic, const MessageRef& message, Stored then);
   void answer_puts();
   void answer_followers();
   void update_catalog();
   bool has_room(const std::string& topic, std::uint64_t size) const;
   void make_room();
-  void go_on(const std::shared_ptr<Search>& search);
-  // Returns null if the message has expired.
-  MessageRef unexpired(const MessageRef& logged) const;
-  std::vector<RetainedBranch> branches_of(const std::string& parent) const;
 
   Shard& shard_;
   const std::string vhost_;
   const std::shared_ptr<KeyedLog> log_;
+  RetainedReader reader_{shard_, *log_};
+  std::optional<std::string> sweeps_from_;  // See make_room().
   Fifo<Put> puts_;
   Fifo<Follower> followers_;
   std::uint64_t answered_puts_ = 0;

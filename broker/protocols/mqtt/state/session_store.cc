@@ -38,6 +38,7 @@ void SessionStore::tick() {
     if (table_.nodes.look()) endings_.watch_all();
     table_.log->keep_garbage(table_.nodes.expects_late_writes());
     table_.log->tick();
+    retained_->tick(table_.nodes.expects_late_writes());
     wills_.tick();
     if (table_.shares.has_unused()) {
       table_.log->catch_up([this](bool is_current) {

@@ -72,7 +72,7 @@ class SessionStore {
   void tick();
   // Of the records, as far as this node has read them.
   std::uint64_t count() const { return table_.log->index().count(); }
-  const RetainedStore& retained() const { return *retained_; }
+  RetainedStore& retained() const { return *retained_; }
   bool has_lost_vhost() const { return table_.log->has_lost_vhost(); }
 
  private:

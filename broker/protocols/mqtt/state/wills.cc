@@ -61,8 +61,9 @@ void Wills::publish(const SessionRecord& record, KeyVersion version, Cause cause
       Sending{key_of_will(version), message, shard_.uptime(), std::move(then)});
   if (!MqttTrailer::of(*message).retain) return route(sending);
   if (cause == Cause::kTakeover) owe_soon(sending);
-  retained_.put_will(record.will_topic, message,
-                     table_.if_alive([this, sending] { route(sending); }));
+  retained_.put_will(
+      record.will_topic, message,
+      [then = table_.if_alive([this, sending] { route(sending); })](bool /*has_won*/) { then(); });
 }
 
 void Wills::show_delayed(const std::string& client_id, const SessionRecord& record) {

@@ -4,7 +4,7 @@
 #include <map>
 
 #include "broker/model/exchange/topic_exchange.h"
-#include "broker/protocols/mqtt/state/retained_store.h"
+#include "broker/protocols/mqtt/state/topic_search.h"
 #include "protocols/mqtt/topic.h"
 #include "tests/property/protocols/mqtt/topic_model.h"
 
@@ -34,28 +34,48 @@ TEST(MqttTopicProperty, TheTopicExchangeFindsTheKeyOfEveryFilterThatMatches) {
 }
 
 // A search that has used its steps up goes on where it has stopped, as one for a further page does.
-std::vector<std::string> search_in_steps(const KeyedIndex::Entries& entries,
-                                         const std::string& filter, std::size_t most_steps) {
-  std::vector<std::string> found;
-  for (auto at = entries.begin(); at != entries.end();) {
+std::multiset<std::string> search_in_steps(const KeyedIndex& index, const std::string& filter,
+                                           std::size_t most_steps, bool takes_any_order) {
+  std::multiset<std::string> found;
+  for (std::optional<std::string> from = ""; from;) {
     std::size_t steps = most_steps;
-    at = find_match(entries, at, filter, steps);
-    if (at != entries.end() && steps != 0) found.push_back((at++)->first);
+    TopicSearch search(index, filter, *from, takes_any_order);
+    while (const std::string* topic = search.next(steps)) found.insert(*topic);
+    from = search.rest();
   }
   return found;
 }
 
-TEST(MqttTopicProperty, TheSearchForRetainedMessagesSkipsNoMatch) {
+TEST(MqttTopicProperty, TheSearchForRetainedMessagesFindsEachMatchOnce) {
   mqtt::test::RandomNames names;
-  KeyedIndex::Entries entries;
-  for (int n = 0; n != 150; ++n) entries[names.topic()];
-  for (std::size_t round = 0; round != 150; ++round) {
+  KeyedIndex index(1000, true);
+  for (QueuePosition n = 0; n != 900; ++n) {
+    const auto value = n % 3 == 0 ? std::nullopt : std::optional<std::string_view>("v");
+    index.apply(n, KeyedRecord{names.topic(), {}, value}.encode(), 0);
+  }
+  for (std::size_t round = 0; round != 90; ++round) {
     const std::string filter = names.filter();
-    std::vector<std::string> wanted;
-    for (const auto& [topic, entry] : entries) {
-      if (naively_matches(filter, topic)) wanted.push_back(topic);
+    std::multiset<std::string> wanted;
+    for (const auto& [topic, entry] : index.entries()) {
+      if (!entry.is_tombstone && naively_matches(filter, topic)) wanted.insert(topic);
     }
-    ASSERT_EQ(search_in_steps(entries, filter, round % 2 == 0 ? 1000 : 1), wanted) << filter;
+    ASSERT_EQ(search_in_steps(index, filter, round % 3 == 0 ? 1 : 400, round % 2 == 0), wanted)
+        << filter;
+  }
+}
+
+TEST(MqttTopicProperty, ASearchCostsAsMuchAsItFinds) {
+  KeyedIndex index(0, true);
+  for (QueuePosition n = 0; n != 3000; ++n) {
+    const std::string topic = "home/" + std::to_string(n) + (n % 1000 == 0 ? "/alarm" : "/state");
+    index.apply(n, KeyedRecord{topic, {}, "v"}.encode(), 0);
+  }
+  for (const char* filter : {"home/+/alarm", "+/+/alarm/#", "+/+", "+/7/+", "other/#"}) {
+    std::size_t steps = 40;
+    TopicSearch search(index, filter, "", true);
+    while (search.next(steps)) {
+    }
+    EXPECT_EQ(search.rest(), std::nullopt) << filter;
   }
 }
 

@@ -37,6 +37,15 @@ TEST(KeyedIndex, AClaimThatWasHeldUpLosesAgainstALaterOneWithItsEpoch) {
   EXPECT_NE(nonce_of_claim(kNoon, NodeNumber{1}, 1), nonce_of_claim(kNoon, NodeNumber{1}, 2));
 }
 
+TEST(KeyedIndex, ATopicKeepsTheValueThatWasWrittenLastAndNotTheOneThatCameLast) {
+  KeyedIndex index(UINT64_MAX, true);
+  index.apply(5, KeyedRecord{"t", {}, "newer"}.encode(KeyVersion{5, 1}), 0);
+  index.apply(6, KeyedRecord{"t", {}, "held up"}.encode(KeyVersion{3, 9}), 0);
+  EXPECT_EQ(index.find("t")->value(), "newer");
+  index.apply(7, KeyedRecord{"t", {}, "of 0.4.0"}.encode(), 0);
+  EXPECT_EQ(index.find("t")->value(), "of 0.4.0");
+}
+
 TEST(KeyedIndex, GarbageIsCountedInBytesUntilItIsForgotten) {
   KeyedIndex index(UINT64_MAX);
   index.apply(0, KeyedRecord{"k", {}, std::string(1000, 'x')}.encode(), 0);
