@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "broker/base/transport/socket_peer.h"
 #include "broker/protocols/mqtt/make_mqtt_connection.h"
 #include "broker/protocols/mqtt/mqtt_login.h"
 #include "broker/protocols/mqtt/mqtt_session.h"
@@ -107,6 +108,7 @@ std::size_t MqttConnection::take_one(std::string_view bytes) {
   } else if (kind == mqtt::Kind::kPublish && flow().has_alarm()) {
     block();
   } else if (read.status == kPacket && !is_running()) {
+    has_input_behind_connect_ = bytes.size() > read.size;
     take_connect(read.packet);
     return read.size;
   } else if (const std::size_t joined =
@@ -156,6 +158,12 @@ void MqttConnection::open_session() {
   // The channel is not the client's, so it does not count against the user's limit.
   channels().add(std::make_unique<MqttSession>(*this, connect));
   session()->begin({login, &connect});
+}
+
+// What TLS and WebSockets send at their end cannot be told from a packet.
+bool MqttConnection::is_abandoned() {
+  return !has_input_behind_connect_ && peer_has_ended(transport().fd()) &&
+         !has_unread_bytes(transport().fd());
 }
 
 void MqttConnection::accept(bool session_present, std::string_view properties) {

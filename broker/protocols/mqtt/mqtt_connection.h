@@ -34,6 +34,8 @@ class MqttConnection final : public ClientConnection {
   bool is_running() const { return state() == State::kRunning; }
   // Does nothing once the connection is closing.
   void send(std::string_view packet);
+  // The client has closed its socket, and has sent nothing behind CONNECT.
+  bool is_abandoned();
   void accept(bool session_present, std::string_view properties);
   // Closes the connection. The client gets the reason in CONNACK or DISCONNECT, and the log the
   // text.
@@ -77,6 +79,7 @@ class MqttConnection final : public ClientConnection {
   std::optional<mqtt::Reason> closes_for_;
   std::uint32_t largest_packet_ = UINT32_MAX;  // That the client takes.
   bool is_accepted_ = false;
+  bool has_input_behind_connect_ = false;
   MqttTraffic traffic_;  // The part that the MqttService has not been given yet.
 };
 

@@ -3,6 +3,10 @@
 #include <algorithm>
 
 #include "broker/protocols/mqtt/mqtt_session.h"
+#include "broker/protocols/mqtt/state/mqtt_service.h"
+#include "broker/protocols/mqtt/state/queue_names.h"
+#include "broker/protocols/mqtt/state/session_queues.h"
+#include "broker/protocols/mqtt/state/session_store.h"
 #include "protocols/limits.h"
 
 namespace coney {
@@ -268,16 +272,49 @@ void MqttDeliveries::take(mqtt::Kind kind, const mqtt::Acknowledgement& answer) 
 }
 
 void MqttDeliveries::take_received(const InFlight& message) {
-  constexpr std::size_t kLeastTokens = 128;
+  constexpr std::size_t kMostTokens = 4096, kTokensOfLook = 32;
   SessionRecord& record = session_.hold().record();
   record.released.push_back(message.id);
   record.received.push_back(message.token);
-  if (record.received.size() > std::max(kLeastTokens, 2 * record.released.size()))
+  if (record.received.size() > std::max(kMostTokens, 2 * record.released.size()))
     record.received.erase(record.received.begin());
+  if (tokens_since_look_++ % kTokensOfLook == 0) forget_spare_tokens();
   session_.hold().save_if_lasting([this, message] {
     send_release(message.id);
     settle_later(message.tag, Settlement::kAcknowledge);
   });
+}
+
+// The last tokens stay, because the queue may deliver their messages again after a crash.
+void MqttDeliveries::forget_spare_tokens() {
+  constexpr std::ptrdiff_t kLeastTokens = 128;
+  const SessionRecord& record = session_.hold().record();
+  const std::ptrdiff_t kept = std::max(kLeastTokens, 2 * std::ssize(record.released));
+  if (waiting_.empty()) forget(std::exchange(drained_, {}));
+  if (std::ssize(record.received) <= kept) return;
+  const auto found = session_.later<SpareTokens>([this](const SpareTokens& spare) {
+    forget(spare.now);
+    if (!spare.behind_backlog.empty()) forget_behind_backlog(spare.behind_backlog);
+  });
+  session_.service().with_sessions(
+      session_.scope().vhost_name(),
+      [older = std::vector(record.received.begin(), record.received.end() - kept),
+       found](SessionStore& store) { store.find_spare(older, found); });
+}
+
+void MqttDeliveries::forget_behind_backlog(const std::set<std::uint64_t>& tokens) {
+  const CatalogQueue* queue = find_queue_in(session_.scope().shard(), session_.scope().vhost_name(),
+                                            subscription_queue_name(session_.client_id(), 1));
+  if (!queue || !queue->id.valid()) return;
+  const auto counted = session_.later<QueueAnswer>([this, tokens](const QueueAnswer& answer) {
+    if (answer.status == QueueStatus::kOk && answer.messages == 0) drained_ = tokens;
+  });
+  session_.scope().shard().routes().tell(queue->id, CountCall{}, {.then = counted});
+}
+
+void MqttDeliveries::forget(const std::set<std::uint64_t>& tokens) {
+  std::erase_if(session_.hold().record().received,
+                [&tokens](std::uint64_t token) { return tokens.contains(token); });
 }
 
 void MqttDeliveries::send_release(mqtt::PacketId id, mqtt::Reason reason) {

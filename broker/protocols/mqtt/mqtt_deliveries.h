@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <span>
 #include <string>
 #include <utility>
@@ -76,13 +77,19 @@ class MqttDeliveries {
   void write_packet(const mqtt::PublishHead& head, const MessageRef& message);
   void settle_later(DeliveryTag tag, Settlement how);
   void take_received(const InFlight& message);
+  void forget_spare_tokens();
+  void forget_behind_backlog(const std::set<std::uint64_t>& tokens);
+  void forget(const std::set<std::uint64_t>& tokens);
   void send_release(mqtt::PacketId id, mqtt::Reason reason = {});
 
   MqttSession& session_;
   const std::uint32_t largest_packet_;
   const std::uint16_t window_, most_aliases_;
   bool derives_ids_ = false;
+  std::uint8_t tokens_since_look_ = 0;
   mqtt::PacketId last_id_ = 0;
+  // The queue has no further copies with these tokens, but some may be on their way.
+  std::set<std::uint64_t> drained_;
   std::vector<InFlight> in_flight_;
   Fifo<std::pair<MessageRef, Outgoing>> waiting_;
   std::vector<std::pair<DeliveryTag, Settlement>> unsettled_;

@@ -9,6 +9,8 @@
 #include "broker/protocols/mqtt/mqtt_session.h"
 #include "broker/protocols/mqtt/state/retained_store.h"
 #include "broker/protocols/mqtt/state/session_queues.h"
+#include "broker/shard/peer_links.h"
+#include "broker/shard/server_context.h"
 #include "protocols/mqtt/broker_packets.h"
 #include "protocols/mqtt/topic.h"
 
@@ -19,10 +21,11 @@ namespace {
 // FNV-1a, because it has to be the same on all nodes.
 std::uint64_t token_of(std::uint64_t seed, const mqtt::Publish& publish) {
   constexpr std::uint64_t kPrime = 0x100000001B3;
+  std::uint64_t hash = seed;
   for (const std::string_view part : {publish.topic, publish.payload}) {
-    for (const char byte : part) seed = (seed ^ static_cast<std::uint8_t>(byte)) * kPrime;
+    for (const char byte : part) hash = (hash ^ static_cast<std::uint8_t>(byte)) * kPrime;
   }
-  return seed | 1;
+  return (seed % 2 == 0 ? lineage_of(seed) | ((hash ^ hash >> 32) & UINT32_MAX) : hash) | 1;
 }
 
 // Mosquitto lets only its bridges' reports through.
@@ -51,7 +54,11 @@ IncomingQos2* MqttPublisher::find_id(mqtt::PacketId id) {
 
 IncomingQos2& MqttPublisher::reserve(mqtt::PacketId id) {
   if (IncomingQos2* known = find_id(id)) return *known;
-  return *session_.hold().record().incoming.insert(place_of_id(id), {id, random_number()});
+  const bool has_lineage =
+      versions_of(session_.scope().shard().server().cluster.links).all_have(link_version::kEpochs);
+  return *session_.hold().record().incoming.insert(
+      place_of_id(id),
+      {.id = id, .seed = random_number() - (has_lineage ? 1 : 0), .is_untried = true});
 }
 
 void MqttPublisher::forget_id(mqtt::PacketId id) {
@@ -60,6 +67,10 @@ void MqttPublisher::forget_id(mqtt::PacketId id) {
 
 bool MqttPublisher::has_reserved(const mqtt::Packet& packet, std::string_view bytes) {
   const mqtt::PacketId id = mqtt::id_of_qos2(packet);
+  constexpr std::uint8_t kDupFlag = 8;
+  if (const IncomingQos2* known = find_id(id);
+      known && known->is_doubtful && (packet.first & kDupFlag) == 0)
+    forget_id(id);
   if (id == 0 || !session_.hold().lasts() || bytes.empty() || find_id(id)) return true;
   for (mqtt::PacketRead next = mqtt::read_packet(bytes, bytes.size()); next.packet.first != 0;
        next = mqtt::read_packet(bytes, bytes.size())) {
@@ -107,13 +118,15 @@ void MqttPublisher::publish(mqtt::Publish& publish) {
     return discard(publish, channel_error(ReplyCode::kAccessRefused, "the topic is reserved"));
   ConvertedPublish::Origin origin{session_.client_id(), session_.filters().has_no_local()};
   if (publish.qos == 2) {
-    const IncomingQos2& incoming = reserve(publish.id);
+    IncomingQos2& incoming = reserve(publish.id);
+    origin.token = token_of(incoming.seed, publish);
+    if (incoming.is_doubtful && incoming.token != 0 && incoming.token != origin.token)
+      incoming.is_routed = false;
     if (incoming.is_routed || incoming.is_routing) {
       unanswered_.push_back(
           {.sequence = last_sequence_, .id = publish.id, .qos = 2, .is_repeated = true});
       return send_answers();
     }
-    origin.token = token_of(incoming.seed, publish);
   }
   if (publish.properties.message_expiry) origin.now = session_.scope().shard().wall_time();
   const ConvertedPublish converted(session_.config(), publish, origin);
@@ -126,8 +139,19 @@ void MqttPublisher::publish(mqtt::Publish& publish) {
   route(converted.envelope(), converted.message(), is_known);
 }
 
+void MqttPublisher::note_routing(IncomingQos2& incoming, std::uint64_t token) {
+  constexpr std::size_t kLeastRepeated = 64;
+  incoming.is_routing = true;
+  incoming.token = token;
+  if (std::exchange(incoming.is_untried, false)) return;
+  SessionRecord& record = session_.hold().record();
+  if (record.repeated.size() >= kLeastRepeated + record.incoming.size())
+    record.repeated.erase(record.repeated.begin());
+  record.repeated.push_back(incoming.seed);
+}
+
 void MqttPublisher::note_unanswered(const mqtt::Publish& publish, std::uint64_t token) {
-  if (publish.qos == 2) reserve(publish.id).is_routing = true;
+  if (publish.qos == 2) note_routing(reserve(publish.id), token);
   unanswered_.push_back({.sequence = ++last_sequence_,
                          .id = publish.id,
                          .qos = publish.qos,

@@ -85,6 +85,7 @@ class MqttPublisher {
   void refuse(const mqtt::Publish& publish, ProtocolError error);
   // Refuses the message, and keeps the connection open.
   void discard(const mqtt::Publish& publish, const ProtocolError& error);
+  void note_routing(IncomingQos2& incoming, std::uint64_t token);
   void note_unanswered(const mqtt::Publish& publish, std::uint64_t token);
   bool finds_known_route(const Envelope& envelope);
   void route(const Envelope& envelope, MessageRef message, bool is_known);

@@ -56,7 +56,11 @@ void RetainedFeed::ask(const Lookup& lookup, bool waits,
 
 void RetainedFeed::look_up(const std::function<void()>& then) {
   if (state_) ++state_->requests;
-  look_up_next(then);
+  look_up_next([this, then] {
+    leave_rest_to_successor();
+    session_.hold().record().due_retained.empty() ? then()
+                                                  : session_.hold().save(session_.await<>(then));
+  });
 }
 
 void RetainedFeed::look_up_next(const std::function<void()>& then) {
@@ -84,13 +88,30 @@ void RetainedFeed::begin() {
 }
 
 void RetainedFeed::leave_rest_to_successor() {
-  if (!state_ || !session_.hold().lasts()) return;
-  for (const Lookup& lookup : state_->lookups)
-    session_.hold().record().due_retained.push_back({lookup.filter, lookup.from});
+  if (!state_) return;
+  std::vector<DueRetained>& due = session_.hold().record().due_retained;
+  due.clear();
+  if (state_->under_way && session_.hold().lasts()) due.push_back(*state_->under_way);
+  for (const Lookup& lookup : state_->lookups) {
+    const bool is_void = lookup.page && !lookup.page->next && lookup.page->messages.empty();
+    if (!is_void && session_.hold().lasts()) due.push_back({lookup.filter, lookup.from});
+  }
+}
+
+// After a crash, the client gets the copies of up to a second again.
+void RetainedFeed::save_rest() {
+  constexpr std::uint64_t kBetweenSaves = 1000;
+  const std::uint64_t now = session_.scope().shard().uptime();
+  if (session_.hold().record().due_retained.empty() ||
+      (!state_->lookups.empty() && now < state_->saved_at + kBetweenSaves))
+    return;
+  state_->saved_at = now;
+  leave_rest_to_successor();
+  session_.hold().save([] {});
 }
 
 void RetainedFeed::take_rest_of_predecessor() {
-  for (const auto& [filter, from] : std::exchange(session_.hold().record().due_retained, {})) {
+  for (const auto& [filter, from] : session_.hold().record().due_retained) {
     add(filter);
     state_->lookups.back().from = from;
   }
@@ -109,6 +130,8 @@ void RetainedFeed::feed() {
     }
     const RetainedPage page = std::exchange(lookup.page, std::nullopt).value_or(RetainedPage{});
     const FilterSet::Subscription* subscription = session_.filters().find(lookup.filter);
+    if (queue && !page.messages.empty())
+      state_->under_way = DueRetained{lookup.filter, lookup.from};
     lookup.from = page.next.value_or("");
     if (!queue || !page.next) {
       state_->lookup_bytes -= bytes_of_name(lookup.filter);
@@ -117,12 +140,12 @@ void RetainedFeed::feed() {
     if (queue && !page.messages.empty())
       return enqueue(queue->id, !is_mqtt_qos0_queue(*queue->record), subscription->options, page);
   }
+  save_rest();
   state_->is_feeding = false;
   state_->held_bytes = 0;
   forget_if_done();
 }
 
-// A queue that refuses the copies is full, and its subscriber misses other messages too.
 void RetainedFeed::enqueue(QueueId queue, bool keeps_backlog,
                            const mqtt::SubscriptionOptions& options, const RetainedPage& page) {
   std::vector<MessageRef> copies;
@@ -138,10 +161,24 @@ void RetainedFeed::enqueue(QueueId queue, bool keeps_backlog,
     copies.push_back(with_trailer(*each.message, trailer));
   }
   ++state_->queued_pages;
-  const auto taken = [this, queue, keeps_backlog](const PublishAnswer& /*answer*/) {
+  send(queue, keeps_backlog, copies);
+}
+
+// The queue may be full, or without a leader.
+void RetainedFeed::send(QueueId queue, bool keeps_backlog, const std::vector<MessageRef>& copies) {
+  constexpr std::uint64_t kTryAgain = 1000;
+  const auto taken = [this, queue, keeps_backlog, copies](const PublishAnswer& answer) {
+    std::vector<MessageRef> refused;
+    for (std::size_t n = 0; n != copies.size() && !answer.gone; ++n) {
+      if (!answer.has_taken(n)) refused.push_back(copies[n]);
+    }
+    if (!refused.empty())
+      return pause(kTryAgain, [=, this] { send(queue, keeps_backlog, refused); });
+    state_->under_way.reset();
+    save_rest();
     keeps_backlog || state_->lookups.empty() ? feed() : await_empty(queue);
   };
-  session_.scope().shard().publish_to(queue, std::move(copies),
+  session_.scope().shard().publish_to(queue, std::vector(copies),
                                       session_.later<PublishAnswer>(taken));
 }
 
@@ -190,6 +227,7 @@ bool RetainedFeed::admits(const MqttView& view) {
   if (const auto newest = state_->newest.find(view.routed_topic()); newest != state_->newest.end())
     is_current = is_current && newest->second == hash;
   if (trailer.is_last_copy && state_->queued_pages != 0) --state_->queued_pages;
+  if (state_->queued_pages == 0) state_->under_way.reset();
   forget_if_done();
   return is_current;
 }

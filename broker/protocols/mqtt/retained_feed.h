@@ -13,6 +13,7 @@
 #include "broker/base/ids.h"
 #include "broker/protocols/mqtt/message_conversion.h"
 #include "broker/protocols/mqtt/state/mqtt_listings.h"
+#include "broker/protocols/mqtt/state/session_record.h"
 
 namespace coney {
 
@@ -54,13 +55,16 @@ class RetainedFeed {
     std::size_t held_bytes = 0;    // Of the pages.
     std::size_t queued_pages = 0;  // Their last copies have not come back.
     std::size_t unanswered = 0;    // The last lookups, which wait for their binding and SUBACK.
+    std::optional<DueRetained> under_way;  // The page that its queue is not known to have.
     bool is_feeding = false;
+    std::uint64_t saved_at = 0;  // An uptime.
     // The requests that have made bindings, and those of them that a search has followed.
     std::uint64_t requests = 0, followed_requests = 0;
     std::size_t topic_bytes = 0;                             // Of `newest`.
     std::map<std::string, std::size_t, std::less<>> newest;  // The hash of a body, by topic.
   };
 
+  void save_rest();
   void look_up_next(const std::function<void()>& then);
   void note_live(std::string_view topic, std::size_t hash);
   // `then` runs on this shard. With `waits`, no packet is handled until then.
@@ -68,6 +72,7 @@ class RetainedFeed {
   void feed();
   void enqueue(QueueId queue, bool keeps_backlog, const mqtt::SubscriptionOptions& options,
                const RetainedPage& page);
+  void send(QueueId queue, bool keeps_backlog, const std::vector<MessageRef>& copies);
   void await_empty(QueueId queue);
   void pause(std::uint64_t milliseconds, std::function<void()> then);
   void forget_if_done();

@@ -19,9 +19,13 @@ void SessionHold::claim(SessionRecord wanted, bool clean_start,
                         const std::function<void(bool)>& then) {
   stalls_ = session_.service().stalls(session_.scope().shard().now());
   nonce_ = nonce_of_claim(session_.scope().shard().wall_time(), wanted.node, ++claims_of_process);
-  send_claim(std::make_shared<SessionClaim>(
-                 SessionClaim{session_.client_id(), nonce_, clean_start, std::move(wanted)}),
-             then);
+  const auto claim = std::make_shared<SessionClaim>(
+      SessionClaim{session_.client_id(), nonce_, clean_start, std::move(wanted)});
+  if (session_.scope().shard().is_in_cluster()) {
+    claim->follows_pause = session_.service().has_just_paused(session_.scope().shard().now());
+    claim->is_abandoned = session_.connection().is_abandoned();
+  }
+  send_claim(claim, then);
 }
 
 // The queue of a shared subscription goes with its last session. Only the store knows the filters.

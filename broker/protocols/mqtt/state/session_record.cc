@@ -44,6 +44,11 @@ void visit_parts(auto& fields, SessionPart<SessionRecord> auto& record) {
   fields(record.has_held_will);
   fields(record.is_imported);
   fields(record.due_retained);
+  fields(record.repeated);
+  for (auto& message : record.incoming) {
+    fields(message.is_doubtful);
+    fields(message.token);
+  }
 }
 
 void visit_parts(auto& fields, SessionPart<OwedWill> auto& will) {

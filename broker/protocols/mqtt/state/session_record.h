@@ -26,7 +26,16 @@ struct IncomingQos2 {
   std::uint64_t seed = 0;   // Of MqttTrailer::token.
   bool is_routed = false;   // All its queues have confirmed it.
   bool is_routing = false;  // This connection awaits that confirm. It is not stored.
+  bool is_untried = false;  // This connection has reserved the id. It is not stored.
+  // The record may be older than the client's state, which has then used the id again.
+  bool is_doubtful = false;
+  std::uint64_t token = 0;  // Of the routed message, or 0.
 };
+
+// An even seed has this part in common with its tokens. Those of release 0.4.0 are odd.
+inline std::uint64_t lineage_of(std::uint64_t seed_or_token) {
+  return seed_or_token & ~std::uint64_t{UINT32_MAX};
+}
 
 // The retained messages that a subscription has not been given yet.
 struct DueRetained {
@@ -63,6 +72,7 @@ struct SessionRecord {
   // The session began with RabbitMQ's bindings, which do not tell a dot from a slash.
   bool is_imported = false;
   std::vector<DueRetained> due_retained{};
+  std::vector<std::uint64_t> repeated{};  // The seeds of the last messages that were routed again.
   // Is set if the client may declare the queue that shows its delayed will. It is not stored.
   std::shared_ptr<const WillQueue> will_queue{};
 

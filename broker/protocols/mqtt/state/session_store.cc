@@ -35,6 +35,8 @@ SessionStore::SessionStore(Shard& shard, const std::string& vhost,
 void SessionStore::tick() {
   constexpr unsigned kTicksPerSecond = 4;
   if (ticks_++ % kTicksPerSecond == 0) {
+    std::shift_left(earlier_epochs_.begin(), earlier_epochs_.end(), 1);
+    earlier_epochs_.back() = table_.log->index().next_epoch();
     if (table_.nodes.look()) endings_.watch_all();
     table_.log->keep_garbage(table_.nodes.expects_late_writes());
     table_.log->tick();
@@ -56,6 +58,7 @@ void SessionStore::on_change(std::string_view key, const KeyedIndex::Entry* befo
   if (!is_client_id(key)) return wills_.on_change(key, before, now);
   const SessionRecord old = record_of(before), record = record_of(now);
   table_.shares.change(old.shares, record.shares);
+  tokens_.change(old, record);
   if (before && (!now || now->version.nonce != before->version.nonce)) {
     if (table_.holders.contains(before->version.nonce)) table_.close_connection(old);
     if (old.is_connected && table_.nodes.is_own(old.node) && now &&
@@ -124,6 +127,16 @@ void SessionStore::verify_until(std::uint64_t nonce, std::uint64_t uptime,
   });
 }
 
+// A node that is out of reach may still hold the first copy of a repeated message.
+void SessionStore::find_spare(std::vector<std::uint64_t> tokens,
+                              std::function<void(SpareTokens)> then) {
+  table_.log->catch_up([this, tokens = std::move(tokens), then = std::move(then)](bool is_current) {
+    SpareTokens spare = is_current ? tokens_.spare_among(tokens) : SpareTokens{};
+    if (table_.nodes.expects_late_writes()) spare.behind_backlog.clear();
+    then(std::move(spare));
+  });
+}
+
 void SessionStore::list(std::function<void(std::optional<std::vector<SessionSummary>>)> then) {
   table_.log->catch_up([this, then = std::move(then)](bool is_current) {
     if (!is_current) return then(std::nullopt);
@@ -149,6 +162,7 @@ struct SessionStore::Claiming {
   // The version of the client id's record when the claim has last looked, and the uptime of that.
   KeyVersion seen{};
   std::uint64_t seen_at = 0;
+  std::uint64_t yields_from = UINT64_MAX;  // A claim with such an epoch may be newer.
   KeyVersion predecessor{};
   std::uint64_t waits_until = 0;                       // For that predecessor.
   bool takes_over = false;                             // It has found a connection.
@@ -170,6 +184,8 @@ void SessionStore::claim(SessionClaim claim,
   assert(claim.nonce % 2 == 0);
   table_.holders[claim.nonce] = {claim.client_id};
   const auto claiming = std::make_shared<Claiming>(Claiming{std::move(claim), std::move(then)});
+  if (claiming->claim.follows_pause) claiming->yields_from = earlier_epochs_.rbegin()[1];
+  if (claiming->claim.is_abandoned) claiming->yields_from = earlier_epochs_.front();
   note_holder(*claiming);
   try_claim(claiming);
   if (!claiming->then) return;
@@ -212,9 +228,14 @@ void SessionStore::note_holder(Claiming& claiming) const {
 bool SessionStore::is_overtaken(const Claiming& claiming) const {
   constexpr std::uint64_t kHeldUp = 1000;  // Milliseconds.
   const KeyedIndex::Entry* entry = table_.entry_of(claiming.claim.client_id);
+  if (entry && entry->version.epoch >= claiming.yields_from && claiming.version == KeyVersion{})
+    return true;
+  // A node that has only just read the log cannot tell the age of a record.
+  if (entry && entry->version.epoch < table_.log->first_live_epoch() &&
+      endings_.has_ended(claiming.claim.client_id))
+    return false;
   return shard_.uptime() > claiming.seen_at + kHeldUp && entry &&
-         entry->version.epoch != claiming.seen.epoch &&
-         !endings_.has_ended(claiming.claim.client_id);
+         entry->version.epoch != claiming.seen.epoch;
 }
 
 // A predecessor that ends in order gives its messages back, and stores what it knows last.
@@ -253,6 +274,9 @@ void SessionStore::clear_the_way(const ClaimPtr& claiming, const std::optional<S
   if (old && grant.is_present) {
     grant.record.shares = old->shares;
     grant.record.incoming = old->incoming;
+    for (IncomingQos2& each : grant.record.incoming)
+      each.is_doubtful |= old_version.epoch < table_.log->first_live_epoch();
+    grant.record.repeated = old->repeated;
     grant.record.released = old->released;
     grant.record.received = old->received;
     grant.record.due_retained = old->due_retained;

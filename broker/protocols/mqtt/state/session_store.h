@@ -1,6 +1,6 @@
 #pragma once
 // The sessions of one vhost. The key in its log is the client id, and the value a SessionRecord.
-// Used on the shard of the MqttService, in a shared_ptr.
+// Used on the shard of the MqttService.
 //
 // A connection holds a client id from its claim until its release. Each claim has a higher epoch
 // than all that it has seen, and the connection's later records have the same version. So the
@@ -10,6 +10,7 @@
 // This class handles the claims, and ClaimRaces those that two nodes write at once. SessionEndings
 // does what follows the end of a connection.
 
+#include <array>
 #include <atomic>
 #include <cstdint>
 #include <functional>
@@ -19,6 +20,7 @@
 #include <vector>
 
 #include "broker/protocols/mqtt/state/claim_races.h"
+#include "broker/protocols/mqtt/state/open_tokens.h"
 #include "broker/protocols/mqtt/state/retained_store.h"
 #include "broker/protocols/mqtt/state/session_endings.h"
 #include "broker/protocols/mqtt/state/session_table.h"
@@ -33,6 +35,9 @@ struct SessionClaim {
   SessionRecord wanted;  // The connection, the expiry and the will.
   // The client may take over the shared subscriptions with these filters.
   std::set<std::string> permitted_shares{};
+  // The CONNECT may have waited in its socket while the client has gone on elsewhere.
+  bool follows_pause = false;
+  bool is_abandoned = false;  // The client has left without a further packet.
 };
 struct SessionGrant {
   bool is_present = false;
@@ -66,6 +71,8 @@ class SessionStore {
     return table_.holders.contains(nonce) ? retained_.get() : nullptr;
   }
 
+  // See OpenTokens. Without a majority, no token is spare.
+  void find_spare(std::vector<std::uint64_t> tokens, std::function<void(SpareTokens)> then);
   // See MqttService.
   void list(std::function<void(std::optional<std::vector<SessionSummary>>)> then);
   // Is called every QueueHost::kTickInterval.
@@ -105,6 +112,9 @@ class SessionStore {
   ClaimRaces races_{table_};
   Wills wills_{table_, *retained_};
   SessionEndings endings_{table_, wills_};
+  OpenTokens tokens_;
+  // KeyedIndex::next_epoch() in the last seconds that this node has run, the oldest first.
+  std::array<std::uint64_t, 8> earlier_epochs_{};
   unsigned ticks_ = 0;
 };
 
