@@ -22,11 +22,13 @@ struct GroupStart {
   std::deque<RaftEntry> entries;  // The entries after the snapshot.
   RaftIndex commit = 0;           // Entries up to this index are known to be committed.
   // Set if the replica was installing a snapshot. It may have a part of the snapshot, and has to
-  // start empty.
+  // start empty unless it was copying.
   std::optional<GroupPromise> promise{};
   // Set if entries are missing behind this one, and no snapshot has followed: a write failed, later
   // writes succeeded, and the node ended before its next checkpoint.
   std::optional<GroupPromise> before_gap{};
+  // With a promise: the messages are the first part of a copy.
+  bool was_copying = false;
   // The log says what a stream's retention has deleted. A log of 0.2.0 does not.
   bool has_retention_records = false;
 

@@ -20,6 +20,7 @@ void GroupMerge::take(StoredQueueId id, GroupRecord record) {
   Group& group = groups_[id];
   const auto* entry = std::get_if<EntryRecord>(&record);
   if (entry && entry->entry.kind == RaftEntry::Kind::kCopied) {
+    group.is_copying = static_cast<bool>(entry->entry.payload);
     if (entry->entry.payload) return apply(id, group, *entry->entry.payload);
     // Messages that the member had then may stay, though its group gets a whole state.
     commit(id, group, entry->commit);
@@ -74,6 +75,7 @@ std::unordered_map<StoredQueueId, GroupStart> GroupMerge::finish() {
   for (auto& [id, group] : groups_) {
     if (group.recovery.is_alone()) commit(id, group, group.recovery.last());
     GroupStart start = group.recovery.finish();
+    start.was_copying = start.promise && group.is_copying;
     start.has_retention_records = group.has_retention_records;
     std::string state;
     group.sessions.append_to(state);

@@ -37,6 +37,7 @@ class GroupMerge {
     PublishSessions sessions;
     HorizonOperation horizon;            // The last one.
     bool has_retention_records = false;  // since the last snapshot began
+    bool is_copying = false;             // Copied operations have followed the last promise.
   };
 
   void end(StoredQueueId queue);

@@ -87,6 +87,7 @@ class QueueStorage final : public DiskTenant, private QueueDisk {
   // another move is in the way.
   void rewrite(QueuePosition position);
   bool is_lost(QueuePosition position) { return pages_.is_lost(position); }
+  std::vector<PositionRange> positions() { return pages_.positions(); }
 
   // ---- answers of the disk ----
   void written(ChunkNumber number, StorageResult<ChunkRef> place);

@@ -35,7 +35,8 @@ void MessageCopier::begin_copy(std::string_view snapshot) {
     log::info(log::Category::kQueue,
               "queue '{}' in vhost '{}': this replica copies its missing messages from the leader",
               queue_.record().name, queue_.record().vhost);
-  if (std::exchange(has_led_, false) || snapshot.empty()) queue_.lanes().clear();
+  const bool has_gap = std::exchange(has_doubts_, false) && !is_beginning_of(snapshot);
+  if (std::exchange(has_led_, false) || snapshot.empty() || has_gap) queue_.lanes().clear();
   if (QueueAnnotations* annotations = queue_.find_annotations())
     annotations->table().forget_if([](QueuePosition) { return true; });
   OperationReader reader(snapshot);
@@ -53,6 +54,26 @@ void MessageCopier::begin_copy(std::string_view snapshot) {
     queue_.lanes().storage_of(level_of(state->next)).keep_only(live);
   }
   queue_.changed();
+}
+
+bool MessageCopier::is_beginning_of(std::string_view snapshot) {
+  OperationReader reader(snapshot);
+  while (const QueueOperation* operation = reader.next()) {
+    const auto* state = std::get_if<StateOperation>(operation);
+    if (!state) continue;
+    const QueuePosition end = queue_.lanes().lane_of(level_of(state->next)).end();
+    if (end > place_of(state->next)) return false;
+    const std::vector<PositionRange> here =
+        queue_.lanes().storage_of(level_of(state->next)).positions();
+    for (const PositionRange& live : state->live) {
+      for (QueuePosition at = place_of(live.first); at < end && at <= place_of(live.last);) {
+        const auto range = std::ranges::lower_bound(here, at, {}, &PositionRange::last);
+        if (range == here.end() || range->first > at) return false;
+        at = range->last + 1;
+      }
+    }
+  }
+  return true;
 }
 
 // The lanes are sent one after the other, the highest first.

@@ -25,16 +25,19 @@ class MessageCopier final : public CopiedQueue {
   QueuePosition lacks_from(std::optional<QueuePosition> next) override;
   void copy(const Payload& messages) override;
   void end_copy() override;
+  void doubt_messages() override { has_doubts_ = true; }
   void read_copy(const CopyRequest& request, CopyThen then) override;
   void read_slice(const BrowseCall& call, BrowseThen then) override;
 
  private:
+  bool is_beginning_of(std::string_view snapshot);
   bool awaits_repair(const BrowseSlice& slice);
 
   MessageQueue& queue_;
   MessageReplica& replica_;
   bool has_led_ = false;  // Since the last copy.
   bool is_copying_ = false;
+  bool has_doubts_ = false;
   Lifetime lifetime_;
 };
 

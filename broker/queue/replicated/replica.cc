@@ -47,7 +47,10 @@ RaftOptions Replica::options() const {
 }
 
 void Replica::begin(ReplicaStart start) {
-  if (start.discards_messages) {
+  has_partial_copy_ = start.group.was_copying && start.discards_messages;
+  if (has_partial_copy_) {
+    copied_.doubt_messages();
+  } else if (start.discards_messages) {
     copied_.begin_copy({});
     copied_.end_copy();
   }
@@ -180,6 +183,11 @@ void Replica::checkpoint() {
   needs_checkpoint_ = false;
   raft_->checkpoint(host_.uptime());
   flush_raft_output();
+  if (has_partial_copy_ && raft_->needs_snapshot()) {  // See GroupStart::was_copying.
+    OperationWriter nothing;
+    nothing.add(AcceptOperation{});
+    log_.write_copied(nothing.take());
+  }
   log_.note_checkpoint();
 }
 
@@ -306,8 +314,10 @@ bool Replica::lacks_leader() const {
 }
 
 std::optional<ReplicaReport> Replica::report() const {
-  return log_.unanswered() == 0 && !log_.has_failed() && !has_stopped() ? raft_->report()
-                                                                        : std::nullopt;
+  if (log_.unanswered() != 0 || log_.has_failed() || has_stopped()) return std::nullopt;
+  std::optional<ReplicaReport> own = raft_->report();
+  if (own && has_partial_copy_) own->state = std::max(own->state, ReplicaReport::State::kPartial);
+  return own;
 }
 
 void Replica::take_over(const Takeover& takeover) {
@@ -418,6 +428,7 @@ void Replica::alarms_changed() {
 void Replica::receive(NodeNumber from, const CopyPart& part) {
   if (has_stopped() || !copy_receiver_.expects(part)) return;
   if (intake_.declines_part(from, part)) return copy_receiver_.decline();
+  has_partial_copy_ = !part.is_last;
   copy_receiver_.store(part);
   if (has_stopped()) return;
   copy_receiver_.advance(part, *raft_);

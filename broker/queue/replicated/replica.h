@@ -188,6 +188,7 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   bool tells_commits_ = false;
   bool has_lost_others_ = false;
   bool knows_other_copy_ = false;
+  bool has_partial_copy_ = false;
   std::uint64_t majority_lost_at_ = 0;
   Milliseconds begun_at_ = 0;
   Milliseconds wakes_at_ = UINT64_MAX;

@@ -80,7 +80,10 @@ void StreamMachine::begin_copy(std::string_view snapshot) {
   const QueueOperation* operation = reader.next();
   if (const auto* state = operation ? std::get_if<StateOperation>(operation) : nullptr) {
     begin = state->live.empty() ? state->next : state->live.front().first;
-    if (begin <= stream_.core().end()) return;
+    const StreamCore& core = stream_.core();
+    const bool is_beginning = core.begin() <= begin && core.end() <= state->next &&
+                              core.count() == core.end() - core.begin();
+    if ((!std::exchange(has_doubts_, false) || is_beginning) && begin <= core.end()) return;
   }
   stream_.core().tracking() = {};
   stream_.trimmer().forget_ages();

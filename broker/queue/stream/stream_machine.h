@@ -33,11 +33,13 @@ class StreamMachine final : public GroupedQueue, public CopiedQueue {
   QueuePosition lacks_from(std::optional<QueuePosition> next) override;
   void copy(const Payload& messages) override;
   void end_copy() override;
+  void doubt_messages() override { has_doubts_ = true; }
   void read_copy(const CopyRequest& request, CopyThen then) override;
   void read_slice(const BrowseCall& call, BrowseThen then) override;
 
  private:
   StreamQueue& stream_;
+  bool has_doubts_ = false;
 };
 
 }  // namespace coney
