@@ -33,6 +33,8 @@ std::string stream_offset_filter(const amqp::Value* offset) {
   return map_with_one_entry(kName, [offset, kName](amqp10::Writer& to) {
     to.descriptor(kName);
     if (offset->as_string()) return to.string(*offset->as_string());
+    if (offset->tag == 'T')
+      return to.timestamp(1000 * static_cast<std::int64_t>(std::get<std::uint64_t>(offset->data)));
     to.uint64(static_cast<std::uint64_t>(offset->as_integer().value_or(0)));
   });
 }

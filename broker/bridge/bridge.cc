@@ -2,10 +2,13 @@
 
 #include "broker/shard/shard.h"
 #include "broker/shard/shard_connections.h"
+#include "broker/topology/topology.h"
 
 namespace coney {
 namespace {
 
+constexpr const char* kOtherHistory =
+    "the stream lacks the last message, and is read from its beginning";
 constexpr std::size_t kMostInTransit = std::size_t{16} << 20;  // bytes
 constexpr std::chrono::milliseconds kAfterRefusal{200}, kAfterManyRefusals{2000};
 constexpr std::chrono::seconds kBetweenSourceChecks{10};
@@ -23,6 +26,8 @@ Bridge::Bridge(const BridgeContext& context, BridgePlan plan, Ends ends)
       destination_(
           setup_of(std::move(ends.destination), ends.name, std::move(ends.destination_terminus)),
           *this),
+      place_(plan_, static_cast<std::uint64_t>(
+                        std::chrono::system_clock::to_time_t(context.server.wall_clock()))),
       awaits_confirms_(plan_.awaits_confirms()),
       pause_(kAfterRefusal) {}
 
@@ -60,7 +65,7 @@ void Bridge::turn(Clock::time_point now) {
     wind_down(now);
   } else if (source_stage_ == Stage::kReady && destination_stage_ == Stage::kReady) {
     state_ = BridgeStatus::State::kRunning;
-    source_.session()->consume(route_, wants_messages(now) ? room() : 0);
+    consume(now);
     check_source_if_due(now);
   }
   destination_.flush(true);
@@ -74,6 +79,12 @@ void Bridge::notice_losses(Clock::time_point now) {
   if (source) {
     source_stage_ = Stage::kConnecting;
     transit_.source_lost();
+    if (place_.start() && source->find("x-stream-offset") != std::string::npos) {
+      place_.note_no_stream();
+      route_.consumer_arguments.erase("x-stream-offset");
+    }
+    place_.end_consumer();
+    was_consuming_ = false;
   }
   if (destination) {
     destination_stage_ = Stage::kConnecting;
@@ -95,6 +106,7 @@ std::optional<Bridge::Stage> Bridge::advance(BridgeEnd& end, Stage& stage) {
 // Preparing may cost the channel, so that is set up afterwards. A session of AMQP 1.0 is idle only
 // when it has set up its link.
 void Bridge::get_ready(Clock::time_point now) {
+  if (!source_.session()) choose_start();
   source_.connect_if_due(now);
   destination_.connect_if_due(now);
   while (const auto stage = advance(source_, source_stage_)) {
@@ -120,12 +132,50 @@ void Bridge::check_source_if_due(Clock::time_point now) {
   check_source(*source_.channel());
 }
 
+// ---- the place in a stream ----
+
+void Bridge::choose_start() {
+  const std::optional<amqp::Value> start = place_.start();
+  if (!start) return;
+  route_.consumer_arguments.set("x-stream-offset", *start);
+  source_.set_consumer_arguments(route_.consumer_arguments);
+}
+
+// A consumer of a stream that was cancelled is replaced only when its messages have arrived.
+void Bridge::consume(Clock::time_point now) {
+  BridgeSession& source = *source_.session();
+  const std::uint64_t most = wants_messages(now) ? room() : 0;
+  if (most != 0 && !was_consuming_ && place_.start() && source_.channel()) {
+    if (!source.is_idle() || transit_.size() != 0) return;
+    place_.end_consumer();
+    choose_start();
+  }
+  was_consuming_ = most != 0;
+  source.consume(route_, most);
+  if (was_consuming_ && source.is_idle() && place_.has_waited_in_vain(now))
+    source.fail(kOtherHistory);
+  store_place(now, false);
+}
+
+void Bridge::store_place(Clock::time_point now, bool is_last) {
+  const std::optional<std::string> value = place_.take_change(now, is_last);
+  if (!value && !(ends_for_good_ && place_.is_stored())) return;
+  const std::string name = StreamPlace::parameter_of(plan_, context_.server.config);
+  context_.server.topology->submit({}, ends_for_good_ ? TopologyCommand(DeleteGlobalParameter{name})
+                                                      : PutGlobalParameter{{name, value.value()}});
+}
+
 // ---- messages ----
 
 void Bridge::on_delivery(DeliveryTag tag, bool redelivered, MessageRef message) {
   if (source_stage_ != Stage::kReady || phase_ >= Phase::kClosing) return;
   if (!route_.acknowledges && source_.channel()) tag = 0;
-  if (tag == 0 || room() != 0) transit_.add(tag, convert(std::move(message), redelivered));
+  if ((tag != 0 && room() == 0) || !source_.session()->error().empty()) return;
+  using enum StreamPlace::Verdict;
+  const auto verdict = place_.take(tag, *message);
+  if (verdict == kIsOfOtherHistory) return source_.session()->fail(kOtherHistory);
+  transit_.add(tag,
+               verdict == kHasArrived ? MessageRef() : convert(std::move(message), redelivered));
 }
 
 void Bridge::on_confirm(PublishSequence sequence, bool multiple, bool accepted) {
@@ -162,6 +212,7 @@ void Bridge::forward(Clock::time_point now) {
   end_sending();
   for (const auto& [tag, multiple] : transit_.take_acknowledgements())
     source_.session()->acknowledge(tag, multiple);
+  place_.note_arrived(transit_.acknowledged());
 }
 
 // ---- the end ----
@@ -183,6 +234,7 @@ void Bridge::wind_down(Clock::time_point now) {
   const bool is_stuck = destination_stage_ != Stage::kReady || transit_.is_refused();
   if (phase_ == Phase::kDraining && (is_through || is_stuck)) {
     phase_ = Phase::kClosing;
+    store_place(now, true);
     if (ends_for_good_ && source_stage_ == Stage::kReady && source_.channel())
       clean_up(*source_.channel());
     if (source) source->close();

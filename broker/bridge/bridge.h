@@ -6,6 +6,7 @@
 #include "broker/bridge/bridge_end.h"
 #include "broker/bridge/bridge_plan.h"
 #include "broker/bridge/bridge_task.h"
+#include "broker/bridge/stream_place.h"
 #include "broker/bridge/transit.h"
 #include "broker/shard/server_context.h"
 
@@ -66,9 +67,14 @@ class Bridge : public BridgeTask, private SessionListener {
   void get_ready(Clock::time_point now);
   void check_source_if_due(Clock::time_point now);
   void retry_if_due(Clock::time_point now);
+  void consume(Clock::time_point now);
+  void choose_start();
+  void store_place(Clock::time_point now, bool is_last);
   void forward(Clock::time_point now);
   void wind_down(Clock::time_point now);
 
+  StreamPlace place_;
+  bool was_consuming_ = false;
   const bool awaits_confirms_;
   Phase phase_ = Phase::kRunning;
   Stage source_stage_ = Stage::kConnecting, destination_stage_ = Stage::kConnecting;

@@ -45,6 +45,10 @@ class BridgeEnd final : private SocketHandler {
   // Much waits to be written.
   bool is_congested() { return session_ && session_->output().size() > kCongestedFrom; }
 
+  // Holds from the next connection of AMQP 1.0 on.
+  void set_consumer_arguments(const amqp::Table& arguments) {
+    if (setup_.terminus) setup_.terminus->consumer_arguments = arguments;
+  }
   void connect_if_due(Clock::time_point now);
   // The reason, when the connection is lost; the session is gone then.
   std::optional<std::string> check(Clock::time_point now);
@@ -59,7 +63,7 @@ class BridgeEnd final : private SocketHandler {
   void on_readable() override;
   void on_writable() override { setup_.wake(); }
 
-  const Setup setup_;
+  Setup setup_;
   SessionListener& listener_;
   std::size_t next_uri_ = 0, failures_ = 0;
   Clock::time_point retry_at_, began_at_, heard_at_, spoke_at_;

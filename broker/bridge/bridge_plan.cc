@@ -7,6 +7,7 @@
 #include <boost/json.hpp>
 #include <cmath>
 
+#include "broker/bridge/stream_place.h"
 #include "broker/topology/cluster_name.h"
 #include "broker/topology/definitions/argument_json.h"
 #include "broker/topology/parameter_component.h"
@@ -61,6 +62,15 @@ std::vector<Upstream> upstreams_of(const Vhost& vhost, const PolicyRecord& polic
       upstreams.push_back({name, *value.as_table()});
   }
   return upstreams;
+}
+
+bool reads_local_stream(const Catalog& catalog, const BridgePlan& plan) {
+  const auto name = plan.kind == BridgeKind::kShovel ? plan.text("src-queue") : std::nullopt;
+  if (!name) return false;
+  const AmqpUri uri = uris_in(plan.definition, "src-").front();
+  const Vhost* vhost = uri.host.empty() ? catalog.find_vhost(uri.vhost) : nullptr;
+  const CatalogQueue* queue = vhost ? vhost->find_queue(*name) : nullptr;
+  return queue && queue->settings->type == QueueType::kStream;
 }
 
 class Planner {
@@ -203,6 +213,11 @@ BridgePlans plan_bridges(const Catalog& catalog, const Config& config) {
     planner.add_links(*vhost);
   }
   if (const auto move = moving::MoveOrder::in(catalog)) planner.add_move(move);
+  for (auto& [id, plan] : planner.plans.by_id) {
+    const auto place = catalog.global_parameters().find(StreamPlace::parameter_of(plan, config));
+    if (place != catalog.global_parameters().end()) plan.stream_place = place->second->value;
+    plan.reads_local_stream = reads_local_stream(catalog, plan);
+  }
   return std::move(planner.plans);
 }
 

@@ -24,6 +24,9 @@ struct BridgePlan {
   // These change while it runs.
   BindingSet bindings;
   QueueId queue_id;
+  // These count when it begins; see StreamPlace.
+  std::string stream_place;
+  bool reads_local_stream = false;
 
   // The same on each node.
   std::string id() const;

@@ -26,6 +26,7 @@ class Transit {
   void add(DeliveryTag tag, MessageRef message);
   // Of what has arrived since the last time.
   std::vector<Acknowledgement> take_acknowledgements();
+  DeliveryTag acknowledged() const { return acknowledged_; }
   // It delivers again what was not acknowledged. The messages that it had settled stay here.
   void source_lost();
 

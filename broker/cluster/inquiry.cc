@@ -118,7 +118,6 @@ class Inquiry::Impl final : public LinkOwner {
     Clock::time_point added_at = Clock::now(), dialled_at;
     std::weak_ptr<tcp::socket> call;  // The connection attempt that is under way.
     bool accepts = false;             // The latest finished attempt has succeeded.
-    bool is_stopped = false;          // The host has refused that attempt.
     bool ask_again = false;
     std::string trouble;  // Why the latest attempt or link has failed.
 
@@ -182,7 +181,6 @@ class Inquiry::Impl final : public LinkOwner {
   static void end_dial(Asked& node, const boost::system::error_code& error) {
     node.dialling = false;
     node.accepts = !error;
-    node.is_stopped = error == boost::asio::error::connection_refused;
     if (error) node.trouble = error.message();
   }
 

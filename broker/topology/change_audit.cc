@@ -5,6 +5,7 @@
 
 #include "broker/base/log/log.h"
 #include "broker/topology/definitions/record_json.h"
+#include "broker/topology/definitions/secret_parameters.h"
 
 namespace coney {
 namespace {
@@ -157,6 +158,7 @@ struct ChangeAudit::Description {
         value_or_null(in(key.vhost).parameters, {key.component, key.name}), after);
   }
   void global_parameter(const std::string& name, const Shared<GlobalParameterRecord>& after) {
+    if (is_progress_parameter(name)) return;
     add({.kind = "parameter", .name = name}, value_or_null(catalog.global_parameters(), name),
         after);
   }

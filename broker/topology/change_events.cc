@@ -98,6 +98,7 @@ class ChangeDescription {
         {{"component", change.component}, {"name", change.name}, {"vhost", change.vhost}});
   }
   void operator()(const GlobalParameterPut& change) {
+    if (is_progress_parameter(change.record->name)) return;
     const amqp::Value value = is_secret_parameter(change.record->name)
                                   ? amqp::Value::text("(hidden)")
                                   : parameter_value_of({.value = change.record->value});
@@ -106,6 +107,7 @@ class ChangeDescription {
                           {"value", without_secrets(value)}});
   }
   void operator()(const GlobalParameterRemoved& change) {
+    if (is_progress_parameter(change.name)) return;
     add("parameter.cleared", {{"component", "global"}, {"name", change.name}});
   }
 

@@ -251,7 +251,7 @@ Section global_parameters(const DefinitionRecords& all, const std::string& clust
               return json::object{{"name", "cluster_name"}, {"value", cluster_name}};
             // Another cluster that imports the file must not take this cluster's id or its move.
             const std::string& name = records[n]->name;
-            return name == "internal_cluster_id" || name.starts_with(kMoveParameter)
+            return name == "internal_cluster_id" || is_hidden_parameter(name)
                        ? json::object()
                        : to_json(*records[n]);
           }};

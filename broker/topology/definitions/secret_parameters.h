@@ -21,9 +21,21 @@ inline std::string copied_stream_parameter(const std::string& vhost, const std::
          stream;
 }
 
+// The id of a shovel or federation link follows; see bridge/stream_place.h.
+inline constexpr std::string_view kStreamPlacePrefix = "coney.stream_place.";
+
+// It changes all the time, so it causes no event and no entry of the audit log.
+inline bool is_progress_parameter(std::string_view name) {
+  return name.starts_with(kStreamPlacePrefix);
+}
+// No list and no export has it.
+inline bool is_hidden_parameter(std::string_view name) {
+  return name.starts_with(kMoveParameter) || is_progress_parameter(name);
+}
+
 inline bool is_secret_parameter(std::string_view name) {
   return name.starts_with(kAlertTargetPrefix) || name == kBackupScheduleParameter ||
-         name.starts_with(kMoveParameter);
+         is_hidden_parameter(name);
 }
 
 }  // namespace coney

@@ -3,6 +3,7 @@
 #include <boost/json.hpp>
 
 #include "broker/topology/definitions/argument_json.h"
+#include "broker/topology/definitions/secret_parameters.h"
 
 namespace coney::management {
 namespace {
@@ -66,6 +67,7 @@ struct Describe {
     return event("parameter.cleared", parameter(c.vhost, c.component, c.name));
   }
   std::string operator()(const GlobalParameterPut& c) {
+    if (is_progress_parameter(c.record->name)) return {};
     return event("global_parameter.set", named(c.record->name));
   }
   std::string operator()(const GlobalParameterRemoved& c) {
@@ -122,6 +124,7 @@ void EventFeed::publish(std::span<const Change> changes) {
   if (subscribers_.empty()) return;
   for (const Change& change : changes) {
     const std::string event = event_of(change);
+    if (event.empty()) continue;
     for (const auto& one : subscribers_) one.lock()->add(event);
   }
   for (const auto& one : subscribers_) {

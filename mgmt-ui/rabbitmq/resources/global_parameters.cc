@@ -26,7 +26,7 @@ Reply list_global_parameters(Call& call) {
   std::vector<json::object> rows;
   for (const auto& [name, record] : call.catalog().global_parameters()) {
     // Tools that copy all parameters must not copy a move with its login.
-    if (may_reach_parameter(call, name) && !name.starts_with(kMoveParameter))
+    if (may_reach_parameter(call, name) && !is_hidden_parameter(name))
       rows.push_back(global_parameter_row(*record));
   }
   return list(call.request, std::move(rows));

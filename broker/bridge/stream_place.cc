@@ -1,0 +1,115 @@
+#include "broker/bridge/stream_place.h"
+
+#include <fmt/format.h>
+
+#include <sstream>
+#include <utility>
+
+#include "broker/bridge/client_session.h"
+#include "broker/model/message/message_draft.h"
+#include "broker/topology/definitions/secret_parameters.h"
+#include "persistence/file/crc32c.h"
+
+namespace coney {
+namespace {
+
+constexpr std::string_view kOffsetKey = "x-stream-offset";
+
+std::optional<std::int64_t> offset_in(const Message& message) {
+  if (message.header().find(kOffsetKey) == std::string_view::npos) return std::nullopt;
+  return header_in(property_list_of(message).headers.value_or(""), kOffsetKey).as_integer();
+}
+
+}  // namespace
+
+std::string StreamPlace::parameter_of(const BridgePlan& plan, const Config& config) {
+  return std::string(kStreamPlacePrefix) + plan.id() + (plan.vhost.empty() ? config.node_name : "");
+}
+
+StreamPlace::StreamPlace(const BridgePlan& plan, std::uint64_t date)
+    : source_(crc32c(plan.text("src-queue").value_or("") + plan.text("src-address").value_or("") +
+                     encoded_arguments(plan.table("src-consumer-args")))),
+      stored_(plan.stream_place),
+      may_be_stream_(!plan.exchange && !plan.text("src-exchange")) {
+  std::istringstream words(stored_);
+  std::uint32_t source = 0;
+  std::uint64_t end = 0;
+  if (Mark mark;
+      words.ignore() >> source >> mark.date >> end >> mark.checksum >> mark.has_arrived &&
+      source == source_) {
+    if (end != 0) mark.offset = end - 1;
+    place_ = mark;
+    return;
+  }
+  const amqp::Table arguments = plan.table("src-consumer-args");
+  const amqp::Value* start = arguments.find(kOffsetKey);
+  is_new_ = start ? *start == amqp::Value::text("next") : plan.reads_local_stream;
+  if (is_new_) place_ = Mark{date};
+}
+
+std::optional<amqp::Value> StreamPlace::start() const {
+  if (!place_ || is_new_) return std::nullopt;
+  return place_->offset      ? amqp::Value::int64(static_cast<std::int64_t>(*place_->offset))
+         : place_->date == 0 ? amqp::Value::text("first")
+                             : amqp::Value::timestamp(place_->date);
+}
+
+void StreamPlace::end_consumer() {
+  open_.clear();
+  waits_since_.reset();
+  is_first_ = true;
+  is_new_ = false;
+}
+
+void StreamPlace::note_no_stream() {
+  may_be_stream_ = false;
+  place_.reset();
+}
+
+StreamPlace::Verdict StreamPlace::take(DeliveryTag tag, const Message& message) {
+  const bool is_first = std::exchange(is_first_, false);
+  const auto offset = may_be_stream_ && tag != 0 ? offset_in(message) : std::nullopt;
+  if (!offset || *offset < 0) return Verdict::kForward;
+  const Mark mark{0, static_cast<std::uint64_t>(*offset), crc32c(message.body()), false, tag};
+  if (!place_ || !place_->offset) {
+    place_ = mark;
+    next_store_ = {};
+  } else if (is_first && mark.offset <= place_->offset) {
+    if (mark.offset != place_->offset || mark.checksum != place_->checksum) {
+      place_ = Mark{};
+      return Verdict::kIsOfOtherHistory;
+    }
+    if (place_->has_arrived) return Verdict::kHasArrived;
+  }
+  open_.push_back(mark);
+  return Verdict::kForward;
+}
+
+void StreamPlace::note_arrived(DeliveryTag up_to) {
+  for (; !open_.empty() && open_.front().tag <= up_to; open_.pop_front()) {
+    place_ = open_.front();
+    place_->has_arrived = true;
+  }
+}
+
+bool StreamPlace::has_waited_in_vain(Time now) {
+  constexpr std::chrono::seconds kPatience{20};
+  if (!is_first_ || !place_ || !place_->offset) return false;
+  waits_since_ = waits_since_.value_or(now);
+  if (now < *waits_since_ + kPatience) return false;
+  place_ = Mark{};
+  return true;
+}
+
+std::optional<std::string> StreamPlace::take_change(Time now, bool is_last) {
+  constexpr std::chrono::seconds kBetweenStores{5};
+  if (!place_ || (now < next_store_ && !is_last)) return std::nullopt;
+  next_store_ = now + kBetweenStores;
+  std::string value =
+      fmt::format(R"("{} {} {} {} {:d}")", source_, place_->date,
+                  place_->offset ? *place_->offset + 1 : 0, place_->checksum, place_->has_arrived);
+  if (std::exchange(stored_, value) == value) return std::nullopt;
+  return value;
+}
+
+}  // namespace coney
