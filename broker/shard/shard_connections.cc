@@ -9,6 +9,15 @@
 #include "broker/shard/server_context.h"
 
 namespace coney {
+namespace {
+
+constexpr std::chrono::milliseconds kShortestPause{600};
+
+bool is_pause(Shard::Clock::time_point last_tick, Shard::Clock::time_point now) {
+  return last_tick != Shard::Clock::time_point{} && now > last_tick + kShortestPause;
+}
+
+}  // namespace
 
 ShardConnections::ShardConnections(Shard& shard)
     : shard_(shard), table_(shard.id()), read_buffer_(kReadBufferSize) {}
@@ -162,8 +171,20 @@ void ShardConnections::shut_down() {
   table_.for_each([](ShardClient& client) { client.shut_down(); });
 }
 
+Shard::Clock::duration ShardConnections::recent_pause() const {
+  const Shard::Clock::time_point now = shard_.now();
+  if (is_pause(ticked_at_, now)) return now - ticked_at_;
+  return now < paused_until_ + kShortestPause ? paused_until_ - paused_from_
+                                              : Shard::Clock::duration{};
+}
+
 void ShardConnections::tick() {
   const Shard::Clock::time_point now = shard_.now();
+  if (is_pause(ticked_at_, now)) {
+    paused_from_ = ticked_at_;
+    paused_until_ = now;
+  }
+  ticked_at_ = now;
   table_.for_each([now](ShardClient& client) { client.tick(now); });
   for (auto& greeting : greetings_) greeting->tick(now);
 }

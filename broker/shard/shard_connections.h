@@ -51,6 +51,9 @@ class ShardConnections {
   }
 
   // ---- for connections ----
+  // Is not zero if the shard has stood still until a moment ago. Input that is read now may have
+  // waited in its socket for so long.
+  Shard::Clock::duration recent_pause() const;
   // All connections of the shard read into this buffer.
   std::span<char> read_buffer() { return read_buffer_; }
   // The connection has output. Its flush() is called at the end of this turn.
@@ -127,6 +130,7 @@ class ShardConnections {
   std::uint64_t closings_ = 0;  // The number of calls of close_all().
   std::vector<std::unique_ptr<ProxyGreeting>> greetings_;
   bool greeting_done_ = false;
+  Shard::Clock::time_point ticked_at_{}, paused_from_{}, paused_until_{};
   std::vector<std::unique_ptr<SocketHandler>> acceptors_;
 };
 

@@ -30,7 +30,9 @@ MqttDeliveries::MqttDeliveries(MqttSession& session, const mqtt::Properties& cli
 void MqttDeliveries::begin(bool is_present) {
   derives_ids_ = is_present || session_.hold().lasts();
   session_.subscriptions().consumers().set_prefetch(window_);
-  for (const mqtt::PacketId id : session_.hold().record().released) send_release(id);
+  const SessionRecord& record = session_.hold().record();
+  releases_lost_ids_ = record.lost_ids.may_exist && !record.released.empty();
+  for (const mqtt::PacketId id : record.released) send_release(id);
 }
 
 // ---- sending ----
@@ -112,6 +114,10 @@ bool MqttDeliveries::try_to_send(const MqttView& view, const MessageRef& message
   if (token != 0 && session_.publisher().answers_next(token)) return false;
   const mqtt::PacketId id = outgoing.qos == 0 ? 0 : choose_id(outgoing);
   if (outgoing.qos != 0 && id == 0) return false;
+  if (outgoing.qos == 2 && session_.hold().record().lost_ids.may_include(id)) {
+    release_lost_ids(id);
+    return false;
+  }
   if (!write(view, message, outgoing, id)) {
     settle_later(outgoing.tag, Settlement::kReject);
   } else if (outgoing.qos == 0) {
@@ -133,6 +139,7 @@ bool MqttDeliveries::is_in_use(mqtt::PacketId id) {
 }
 
 mqtt::PacketId MqttDeliveries::choose_id(const Outgoing& outgoing) {
+  if (releases_lost_ids_) return 0;
   if (in_flight_.size() + session_.hold().record().released.size() >= window_) return 0;
   mqtt::PacketId id = 0;
   if (derives_ids_ && !outgoing.is_shared && outgoing.copy == 0) {
@@ -249,7 +256,7 @@ void MqttDeliveries::take(mqtt::Kind kind, const mqtt::Acknowledgement& answer) 
     const auto known = std::ranges::find(released, answer.id);
     if (kind == mqtt::Kind::kPubcomp && known != released.end()) {
       released.erase(known);
-      send_waiting();
+      take_completed();
     } else if (kind == mqtt::Kind::kPubrec && known != released.end()) {
       session_.hold().save_if_lasting([this, id = answer.id] { send_release(id); });
     } else if (known != released.end()) {
@@ -269,6 +276,25 @@ void MqttDeliveries::take(mqtt::Kind kind, const mqtt::Acknowledgement& answer) 
   session_.subscriptions().settlements().settle(
       message.tag, false,
       mqtt::is_failure(answer.reason) ? Settlement::kReject : Settlement::kAcknowledge);
+}
+
+void MqttDeliveries::release_lost_ids(mqtt::PacketId around) {
+  SessionRecord& record = session_.hold().record();
+  if (!in_flight_.empty() || !record.released.empty()) return;
+  releases_lost_ids_ = true;
+  record.lost_ids.release_block_of(around);
+  const unsigned first = around - around % LostIds::kBlock;
+  for (unsigned id = std::max(first, 1U); id != first + LostIds::kBlock; ++id)
+    send_release(record.released.emplace_back(static_cast<mqtt::PacketId>(id)));
+}
+
+void MqttDeliveries::take_completed() {
+  if (!releases_lost_ids_) return send_waiting();
+  if (!session_.hold().record().released.empty()) return;
+  session_.hold().save_if_lasting([this] {
+    releases_lost_ids_ = false;
+    send_waiting();
+  });
 }
 
 void MqttDeliveries::take_received(const InFlight& message) {

@@ -77,6 +77,8 @@ class MqttDeliveries {
   void write_packet(const mqtt::PublishHead& head, const MessageRef& message);
   void settle_later(DeliveryTag tag, Settlement how);
   void take_received(const InFlight& message);
+  void release_lost_ids(mqtt::PacketId around);
+  void take_completed();
   void forget_spare_tokens();
   void forget_behind_backlog(const std::set<std::uint64_t>& tokens);
   void forget(const std::set<std::uint64_t>& tokens);
@@ -86,6 +88,8 @@ class MqttDeliveries {
   const std::uint32_t largest_packet_;
   const std::uint16_t window_, most_aliases_;
   bool derives_ids_ = false;
+  bool releases_lost_ids_ = false;  // Nothing is sent until their completion is stored.
+
   std::uint8_t tokens_since_look_ = 0;
   mqtt::PacketId last_id_ = 0;
   // The queue has no further copies with these tokens, but some may be on their way.

@@ -2,6 +2,7 @@
 
 #include "broker/access/rules/super_streams.h"
 #include "broker/protocols/stream/stream_lookup.h"
+#include "broker/shard/shard_connections.h"
 
 namespace coney::stream_protocol {
 
@@ -16,7 +17,8 @@ void StoredOffsets::store(const StoreOffset& request) {
     return client_.fail(channel_error(ReplyCode::kPreconditionFailed, "its name is too long"));
   const auto at =
       offsets_.try_emplace({std::string(request.stream), std::string(request.name)}).first;
-  at->second = {stream->stored_id, request.offset, true, at->second.calls, client_.shard().now()};
+  at->second = {stream->stored_id, request.offset, true, at->second.calls,
+                client_.shard().now() - client_.shard().connections().recent_pause()};
   if (at->second.calls == 0) send(at);
 }
 

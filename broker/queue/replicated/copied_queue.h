@@ -24,8 +24,7 @@ class CopiedQueue {
   // An empty snapshot discards all messages.
   virtual void begin_copy(std::string_view snapshot) = 0;
   // The messages are an unfinished copy from before a restart. The next begin_copy() discards them
-  // if
-  // they have a gap.
+  // if they have a gap.
   virtual void doubt_messages() = 0;
   // After begin_copy(): the first missing position from `next` on, or in the whole queue.
   virtual QueuePosition lacks_from(std::optional<QueuePosition> next) = 0;

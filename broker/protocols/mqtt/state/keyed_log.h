@@ -63,9 +63,8 @@ class KeyedLog : public std::enable_shared_from_this<KeyedLog> {
   // stored in order. The index tells whether the change has won.
   void write(const KeyedRecord& record, std::function<void()> then);
   // The same for a change without a version, which is to replace all that was stored before this
-  // call.
-  // `then` gets false if the change was held up, as by a partition, and a change that may be newer
-  // has won.
+  // call. `then` gets false if the change was held up, as by a partition, and a change that may be
+  // newer has won.
   void write_newest(const KeyedRecord& record, std::function<void(bool)> then);
   // Removes the present value of a topic, and none that replaces it.
   void remove_as_known(std::string_view topic);
@@ -156,8 +155,8 @@ class KeyedLog : public std::enable_shared_from_this<KeyedLog> {
   std::optional<std::uint64_t> leaders_clock_;  // Its time minus this shard's uptime.
   KeyVersion last_stamp_;
 
-  std::vector<std::vector<BrowsedMessage>>
-      fetched_;  // The last chunks that fetch() has read, until a tick.
+  // The last chunks that fetch() has read, until a tick.
+  std::vector<std::vector<BrowsedMessage>> fetched_;
   Fifo<Write> writes_;
   std::vector<Reader> readers_;
   std::uint64_t write_bytes_ = 0, reader_bytes_ = 0;  // Of all that wait, in a round or for one.

@@ -9,11 +9,6 @@
 #include "broker/shard/server_context.h"
 
 namespace coney {
-namespace {
-
-constexpr std::chrono::milliseconds kShortestPause{600};
-
-}  // namespace
 
 // The vhosts of one shard.
 class MqttService::Part {
@@ -49,8 +44,8 @@ class MqttService::Part {
 };
 
 // A node without MQTT does nothing until an operator asks.
-MqttService::MqttService(const std::vector<std::unique_ptr<Shard>>& shards)
-    : shard_(*shards.front()) {
+MqttService::MqttService(const std::vector<std::unique_ptr<Shard>>& shards, std::uint64_t backup)
+    : shard_(*shards.front()), backup_(backup) {
   for (const auto& shard : shards) parts_.push_back(std::make_unique<Part>(*shard));
   if (shard_.config().mqtt.is_on)
     shard_.deliver_task(
@@ -111,12 +106,6 @@ std::uint32_t MqttService::stalls(std::chrono::steady_clock::time_point now) con
   return stalls_ + (is_stalled ? 1 : 0);
 }
 
-bool MqttService::has_just_paused(std::chrono::steady_clock::time_point now) const {
-  const auto last = last_tick_.load();
-  return last != decltype(now){} &&
-         (now > last + kShortestPause || now < paused_until_.load() + kShortestPause);
-}
-
 void MqttService::with_sessions(std::string vhost, std::function<void(SessionStore&)> task) {
   Part& part = part_for(vhost);
   part.shard().deliver_task(
@@ -138,8 +127,6 @@ void MqttService::find_stores() {
 void MqttService::watch_node() {
   constexpr unsigned kTicksPerSecond = 4;
   if (shard_.is_ending()) return;
-  if (ticks_ != 0 && shard_.now() > last_tick_.load() + kShortestPause)
-    paused_until_ = shard_.now();
   stalls_ = stalls(shard_.now());
   last_tick_ = shard_.now();
   shard_.run_after(Shard::kTickInterval, [this] { watch_node(); });

@@ -45,6 +45,9 @@ void visit_parts(auto& fields, SessionPart<SessionRecord> auto& record) {
   fields(record.is_imported);
   fields(record.due_retained);
   fields(record.repeated);
+  fields(record.lost_ids.backup);
+  fields(record.lost_ids.may_exist);
+  fields(record.lost_ids.released);
   for (auto& message : record.incoming) {
     fields(message.is_doubtful);
     fields(message.token);

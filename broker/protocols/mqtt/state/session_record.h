@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "broker/base/ids.h"
+#include "broker/protocols/mqtt/state/lost_ids.h"
 #include "protocols/mqtt/client_packets.h"
 
 namespace coney {
@@ -73,6 +74,7 @@ struct SessionRecord {
   bool is_imported = false;
   std::vector<DueRetained> due_retained{};
   std::vector<std::uint64_t> repeated{};  // The seeds of the last messages that were routed again.
+  LostIds lost_ids{};
   // Is set if the client may declare the queue that shows its delayed will. It is not stored.
   std::shared_ptr<const WillQueue> will_queue{};
 

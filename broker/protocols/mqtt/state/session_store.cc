@@ -277,6 +277,7 @@ void SessionStore::clear_the_way(const ClaimPtr& claiming, const std::optional<S
     for (IncomingQos2& each : grant.record.incoming)
       each.is_doubtful |= old_version.epoch < table_.log->first_live_epoch();
     grant.record.repeated = old->repeated;
+    grant.record.lost_ids = old->lost_ids.at_node_of(claim.wanted.lost_ids.backup);
     grant.record.released = old->released;
     grant.record.received = old->received;
     grant.record.due_retained = old->due_retained;
