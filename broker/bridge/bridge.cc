@@ -174,6 +174,9 @@ void Bridge::on_delivery(DeliveryTag tag, bool redelivered, MessageRef message) 
   using enum StreamPlace::Verdict;
   const auto verdict = place_.take(tag, *message);
   if (verdict == kIsOfOtherHistory) return source_.session()->fail(kOtherHistory);
+  if (verdict == kBeginsEarlier)
+    return source_.session()->fail(
+        "the source is a stream, and is read from the shovel's beginning");
   transit_.add(tag,
                verdict == kHasArrived ? MessageRef() : convert(std::move(message), redelivered));
 }

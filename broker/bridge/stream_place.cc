@@ -8,6 +8,7 @@
 #include "broker/bridge/client_session.h"
 #include "broker/model/message/message_draft.h"
 #include "broker/topology/definitions/secret_parameters.h"
+#include "broker/topology/parameter_component.h"
 #include "persistence/file/crc32c.h"
 
 namespace coney {
@@ -18,6 +19,11 @@ constexpr std::string_view kOffsetKey = "x-stream-offset";
 std::optional<std::int64_t> offset_in(const Message& message) {
   if (message.header().find(kOffsetKey) == std::string_view::npos) return std::nullopt;
   return header_in(property_list_of(message).headers.value_or(""), kOffsetKey).as_integer();
+}
+
+bool reads_remote_queue(const BridgePlan& plan) {
+  return plan.kind == BridgeKind::kShovel && (plan.text("src-queue") || plan.text("src-address")) &&
+         !uris_in(plan.definition, "src-").front().host.empty();
 }
 
 }  // namespace
@@ -31,6 +37,9 @@ StreamPlace::StreamPlace(const BridgePlan& plan, std::uint64_t date)
                      encoded_arguments(plan.table("src-consumer-args")))),
       stored_(plan.stream_place),
       may_be_stream_(!plan.exchange && !plan.text("src-exchange")) {
+  const amqp::Table arguments = plan.table("src-consumer-args");
+  const amqp::Value* start = arguments.find(kOffsetKey);
+  is_stream_ = start || plan.reads_local_stream;
   std::istringstream words(stored_);
   std::uint32_t source = 0;
   std::uint64_t end = 0;
@@ -39,16 +48,15 @@ StreamPlace::StreamPlace(const BridgePlan& plan, std::uint64_t date)
       source == source_) {
     if (end != 0) mark.offset = end - 1;
     place_ = mark;
+    is_stream_ = is_stream_ || mark.date == 0;
     return;
   }
-  const amqp::Table arguments = plan.table("src-consumer-args");
-  const amqp::Value* start = arguments.find(kOffsetKey);
-  is_new_ = start ? *start == amqp::Value::text("next") : plan.reads_local_stream;
+  is_new_ = start ? *start == amqp::Value::text("next") : is_stream_ || reads_remote_queue(plan);
   if (is_new_) place_ = Mark{date};
 }
 
 std::optional<amqp::Value> StreamPlace::start() const {
-  if (!place_ || is_new_) return std::nullopt;
+  if (!place_ || is_new_ || !is_stream_) return std::nullopt;
   return place_->offset      ? amqp::Value::int64(static_cast<std::int64_t>(*place_->offset))
          : place_->date == 0 ? amqp::Value::text("first")
                              : amqp::Value::timestamp(place_->date);
@@ -70,6 +78,7 @@ StreamPlace::Verdict StreamPlace::take(DeliveryTag tag, const Message& message) 
   const bool is_first = std::exchange(is_first_, false);
   const auto offset = may_be_stream_ && tag != 0 ? offset_in(message) : std::nullopt;
   if (!offset || *offset < 0) return Verdict::kForward;
+  if (!std::exchange(is_stream_, true) && place_ && !is_new_) return Verdict::kBeginsEarlier;
   const Mark mark{0, static_cast<std::uint64_t>(*offset), crc32c(message.body()), false, tag};
   if (!place_ || !place_->offset) {
     place_ = mark;

@@ -20,7 +20,7 @@ namespace coney {
 class StreamPlace {
  public:
   using Time = std::chrono::steady_clock::time_point;
-  enum class Verdict : std::uint8_t { kForward, kHasArrived, kIsOfOtherHistory };
+  enum class Verdict : std::uint8_t { kForward, kHasArrived, kIsOfOtherHistory, kBeginsEarlier };
 
   static std::string parameter_of(const BridgePlan& plan, const Config& config);
 
@@ -62,6 +62,7 @@ class StreamPlace {
   bool is_first_ = true;  // The consumer has had no delivery.
   bool is_new_ = false;   // The bridge has not run before, so the user's start is exact.
   bool may_be_stream_ = true;
+  bool is_stream_ = false;
 };
 
 }  // namespace coney

@@ -1,6 +1,7 @@
 """MQTT clients of three nodes, while nodes are killed, halted and cut off. Starts the nodes itself."""
 
 import contextlib
+import functools
 import pathlib
 import select
 import sys
@@ -13,22 +14,13 @@ from conformance.mqtt.client import Closed
 from conformance.mqtt.packets import V5, Kind, Reason, Will, framed, sized, subscribe
 from conformance.mqtt.stage import LASTING, Place, queue_of
 from conformance.mqtt.steps import expect_retained
+from conformance.nodes import vhosts
 from conformance.nodes.scene import EVERY_NODE, await_view, cluster, cut_off, halted, run, until, without
 from conformance.waiting import SLOWDOWN
 
 TICKTIME = 10  # Seconds after which a silent node is given up, and the wills of its clients are published.
 
-
-def across_nodes(about):
-    """Registers a check that gets a new vhost, as a Place at each node."""
-    def register(function):
-        @check(about)
-        def in_new_vhost():
-            await_view(EVERY_NODE)
-            with contextlib.ExitStack() as stack:
-                vhost = stack.enter_context(Place(cluster.nodes[0])).add_vhost().vhost
-                function(*(stack.enter_context(Place(node, vhost)) for node in cluster.nodes))
-    return register
+across_nodes = functools.partial(vhosts.across_nodes, Place)
 
 
 def patiently(place, client_id, **options):

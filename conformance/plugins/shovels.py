@@ -14,7 +14,7 @@ from conformance.broker import free_port
 from conformance.checks import check, expect
 from conformance.cluster import Balancer
 from conformance.wire.client import until
-from conformance.wire.scene import QUORUM
+from conformance.wire.scene import QUORUM, STREAM
 
 from .stage import Stage, coney, crash, rabbitmq, without
 
@@ -37,6 +37,23 @@ def local():
             shovel(s, source, destination := s.queue(), ack_mode=mode, src_prefetch_count=100)
             assert s.numbers(destination, 3000) == list(range(3000))
             expect(s.row("connections", user_provided_name=f"Shovel {source}")["type"], "direct")
+
+
+@check("a shovel from a stream goes on at its place, also if it is interrupted before its first message")
+def from_stream():
+    with Stage(coney()) as s:
+        source, destination = s.queue(arguments=STREAM), s.queue()
+        shovel(s, source, destination, src_uri=s.target.uri())
+        for first in (0, 10):
+            s.row("shovels", name=source, state="running")
+            shovel(s, source, destination, src_uri=f"amqp://127.0.0.1:{free_port()}")
+            until("the shovel to fail", lambda: s.row("shovels", name=source)["state"] != "running")
+            s.fill(source, range(first, first + 9))
+            shovel(s, source, destination, src_uri=s.target.uri())
+            s.row("shovels", name=source, state="running")
+            s.fill(source, [first + 9])
+            until("the messages", lambda count=first + 10: s.count(destination) >= count)
+        expect(sorted(set(s.numbers(destination, 20))), list(range(20)))
 
 
 @check("a shovel between exchanges sets key, properties and headers, and carries a large body")

@@ -101,7 +101,7 @@ CLI::App* add_cluster_command(CLI::App& app, coney::sim::cluster::RunnerOptions&
       ->check(CLI::PositiveNumber);
   command->add_option("--nodes", options.nodes, "Run only seeds with so many nodes")
       ->check(CLI::Range(1, 5));
-  command->add_flag("--mixed", options.only_mixed, "Run only seeds with all protocols");
+  command->add_flag("--mixed", options.only_mixed, "Give every seed all protocols");
   CLI::Option* const shortage = command->add_option(
       "--shortage", options.shortages,
       "Stage the shortages whose names begin so, or 'all', in place of random steps");

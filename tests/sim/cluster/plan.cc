@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "tests/sim/cluster/protocols/protocol_options.h"
 #include "tests/sim/cluster/settings.h"
 
 namespace coney::sim::cluster {
@@ -104,6 +105,8 @@ void add_listener(Plan& plan, std::string_view protocol, int port) {
 
 void open_other_protocols(Plan& plan) {
   plan.is_mixed = true;
+  Dice own(~plan.system_seed);
+  plan.configuration += draw_protocol_options(own);
   add_listener(plan, "mqtt", 1883);
   add_listener(plan, "stomp", 61613);
 }
@@ -157,7 +160,7 @@ void add_stream_clients(Plan& plan, Dice& dice, unsigned excluded) {
 
 }  // namespace
 
-Plan::Plan(std::uint64_t seed, std::string_view shortages, bool with_streams) {
+Plan::Plan(std::uint64_t seed, std::string_view shortages, bool with_streams, bool always_mixes) {
   Dice dice(Dice(seed).next());
   const bool is_calm = dice.one_in(8);
   nodes = pick<std::size_t>(dice, {1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 4, 5, 5});
@@ -219,7 +222,7 @@ Plan::Plan(std::uint64_t seed, std::string_view shortages, bool with_streams) {
   if (is_calm) excluded |= Activity::kIsFault;
   if (Dice own(~audit_seed + 1); with_streams) {
     add_stream_clients(*this, own, excluded);
-  } else if (own.one_in(3)) {
+  } else if (own.one_in(3) || always_mixes) {
     mix_protocols(*this, own, excluded);
   }
   if (Dice own(~setup_seed); own.one_in(is_calm ? 2 : 6))

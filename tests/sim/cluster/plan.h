@@ -65,7 +65,8 @@ struct Step {
 struct Plan {
   // With `shortages`, the run has no steps, and stages one scenario instead; see shortage_of().
   // With `with_streams`, the seed stands for another run, in which stream clients do most work.
-  explicit Plan(std::uint64_t seed, std::string_view shortages = {}, bool with_streams = false);
+  explicit Plan(std::uint64_t seed, std::string_view shortages = {}, bool with_streams = false,
+                bool always_mixes = false);
 
   const Shortage* shortage = nullptr;
 

@@ -19,7 +19,7 @@ namespace {
 using Clock = std::chrono::steady_clock;
 
 Plan plan_of(std::uint64_t seed, const RunnerOptions& options) {
-  return Plan(seed, options.shortages, options.with_streams);
+  return Plan(seed, options.shortages, options.with_streams, options.only_mixed);
 }
 
 // "guarantee 3", "crash" and so on.
@@ -51,8 +51,11 @@ void print_shrunk(std::uint64_t seed, const Plan& plan, const Outcome& outcome) 
   std::vector<std::size_t> numbers;
   for (const Step& step : smallest.steps) numbers.push_back(step.number);
   fmt::print("{} of its {} steps are enough: coney-sim cluster {}--seed {} --steps {}\n",
-             numbers.size(), plan.steps.size(), plan.favours_streams ? "--streams " : "", seed,
-             fmt::join(numbers, ","));
+             numbers.size(), plan.steps.size(),
+             plan.favours_streams ? "--streams "
+             : plan.is_mixed      ? "--mixed "
+                                  : "",
+             seed, fmt::join(numbers, ","));
   Child(smallest, Verbosity::kSteps).finish();
 }
 
@@ -79,7 +82,6 @@ class Seeds {
  public:
   explicit Seeds(const RunnerOptions& options)
       : nodes_(options.nodes),
-        only_mixed_(options.only_mixed),
         next_(options.from),
         left_(options.seeds.value_or(options.seconds ? UINT64_MAX : 100)) {
     if (options.seconds) {
@@ -107,14 +109,11 @@ class Seeds {
   }
 
  private:
-  bool suits(const Plan& plan) const {
-    return (nodes_ == 0 || plan.nodes == nodes_) && (!only_mixed_ || plan.is_mixed);
-  }
+  bool suits(const Plan& plan) const { return nodes_ == 0 || plan.nodes == nodes_; }
 
   std::vector<std::uint64_t> listed_;
   std::size_t taken_ = 0;
   std::size_t nodes_;
-  bool only_mixed_;
   std::uint64_t next_, left_;
   Clock::time_point end_ = Clock::time_point::max();
 };

@@ -42,6 +42,7 @@ void check_recovery(World& world, Dice& dice) {
   check_service(world, dice);
   check_messages(world, dice);
   check_convergence(world);
+  for (const auto& check : world.checks_after_disaster) check();
 }
 
 // A crash must not make a replica take settled messages for lost ones.

@@ -14,7 +14,9 @@ bool World::may_have_lost(const Queue& queue) const {
 
 bool World::may_be_gone(const Queue& queue) const {
   if (queue.may_vanish || queue.may_expire || may_have_lost(queue)) return true;
-  return !queue.is_durable && (has_restarted || (disturbances != 0 && plan.longest_fault >= 15s));
+  const bool may_be_given_up =
+      disturbances != 0 && disturbed.last_held() > disturbed.first_held() + 55s;
+  return !queue.is_durable && (has_restarted || may_be_given_up);
 }
 
 // A message that was refused because of a failed write has used up an offset all the same.

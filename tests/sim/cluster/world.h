@@ -74,6 +74,8 @@ struct World {
   std::map<std::string, std::function<bool()>> temporary_queues;
   // Each check of convergence runs these, unless a disaster has cost a majority its data.
   std::vector<std::function<void()>> lasting_checks;
+  // These hold after a disaster as well.
+  std::vector<std::function<void()>> checks_after_disaster;
   // The hash of the bare message, for each message that was published in the format of AMQP 1.0.
   std::map<MessageId, std::size_t> bare_messages;
   std::vector<Queue*> partitions;  // Of the super stream, which a run with stream clients has.

@@ -43,6 +43,7 @@ class Fault:
     shortage: bool = False
     storage: bool = False
     streams: bool = False
+    mixed: bool = False
 
 
 @dataclass
@@ -137,6 +138,7 @@ def simulate(seed: int, faults: list[Fault], like: Fault) -> Run:
     command = [str(COPY / "build/gate/bin/coney-sim"), "cluster", "--no-shrink", f"--from={seed}", "--seeds=1"]
     command += ["--shortage=all"] if like.shortage else []
     command += ["--streams"] if like.streams else []
+    command += ["--mixed"] if like.mixed else []
     output = subprocess.run(command, env=environment, capture_output=True, text=True, check=False).stdout
     seconds = re.search(r"in ([\d.]+) processor seconds", output)
     if not seconds:
@@ -196,9 +198,9 @@ def main() -> int:
     chosen = [fault for fault in faults if fault.name in arguments.names or (fault.counts and not arguments.names)]
     chosen = [fault for fault in chosen if fault.shortage or not arguments.shortages]
     print("| fault | fix | found after | seed | failure |\n|---|---|--:|--:|---|", flush=True)
-    kinds: dict[tuple[bool, bool, bool], list[Fault]] = {}
+    kinds: dict[tuple[bool, ...], list[Fault]] = {}
     for fault in chosen:
-        kinds.setdefault((fault.shortage, fault.storage, fault.streams), []).append(fault)
+        kinds.setdefault((fault.shortage, fault.storage, fault.streams, fault.mixed), []).append(fault)
     missed = [fault for kind in kinds.values() for fault in search(kind, arguments.first, arguments.seconds)]
     for fault in missed:
         print(f"| {fault.name} | {fault.fix} | missed | | |")

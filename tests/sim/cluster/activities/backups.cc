@@ -146,7 +146,8 @@ void check_spares(World& world, const Spares& spares, const std::vector<Queue*>&
 }
 
 // A device whose handshake is open in the backup. As if it had completed the handshake since, it
-// sends the same value with the same packet id to the restored broker.
+// sends the same value with the same packet id to the restored broker. It also awaits PUBREL for
+// messages that the backup lacks.
 class Meter {
  public:
   Meter(World& world, Dice& dice, Node& node) : connect_(lasting_client(dice, "meter")) {
@@ -161,10 +162,12 @@ class Meter {
   }
 
   void go_on_at(Node& restored) const try {
-    MqttClient client(restored, connect_);
+    MqttState state;
+    MqttClient client(restored, connect_, &state);
+    if (client.is_session_present()) state.received = {1, 2, 3};
     bool has_come = false;
     client.on_message = [&](const mqtt::Publish&) { has_come = true; };
-    client.subscribe(connect_.client_id, 1);
+    client.subscribe(connect_.client_id, 2);
     client.publish(reading());
     if (!client.serve(now() + 20s, [&] { return has_come; }))
       violate(16, "the restored broker drops a new message with QoS 2");

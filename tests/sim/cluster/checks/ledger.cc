@@ -116,9 +116,7 @@ void Ledger::check_flag(Queue& queue, MessageId id, bool redelivered, Progress& 
 // a power loss, as a single node does.
 void Ledger::check_needless_flags(Queue& queue) const {
   constexpr std::uint64_t kConstant = 32, kPriorities = 3, kChangesOfLeader = 3;
-  if (queue.settings.type != QueueType::kQuorum || queue.was_single ||
-      world_.has_changed_members(queue))
-    return;
+  if (queue.settings.type != QueueType::kQuorum || queue.was_single) return;
   const std::uint64_t changes = kChangesOfLeader * world_.disturbances;
   const std::uint64_t most =
       queue.consumer_credit + changes * kPriorities * (queue.consumer_credit + kConstant);
@@ -164,8 +162,7 @@ std::vector<MessageId> Ledger::confirmed_for(const Queue& queue, Time before) co
 
 bool Ledger::is_excused(const Queue& queue, const Message& message) const {
   if (world_.may_be_gone(queue) || message.published_at <= queue.purged_until()) return true;
-  if (message.is_relayed && (world_.has_moved_clocks || queue.purged_until() >= 0s)) return true;
-  if (queue.is_target && queue.purged_until() >= 0s) return true;
+  if ((message.is_relayed || queue.is_target) && queue.purged_until() >= 0s) return true;
   const bool is_stored = message.is_persistent || queue.settings.type != QueueType::kClassic;
   if (queue.had_auto_ack && message.published_at <= world_.clients_left_at) return true;
   return !is_stored && world_.disturbances != 0;

@@ -63,10 +63,7 @@ class Takeovers {
     newest_.reset();
     // The others end the sessions of a node that they have given up after a minute.
     const bool may_be_given_up = now() > connected_at_ + 55s && !world_.is_calm_since(began);
-    // A single node that was stalled reads both CONNECT packets at once.
-    const bool may_be_overtaken =
-        world_.nodes.size() == 1 && world_.nodes.front().stalled.last_held() + 10s > connected_at_;
-    if (closed.code == mqtt::kTakenOver && !may_be_given_up && !may_be_overtaken) {
+    if (closed.code == mqtt::kTakenOver && !may_be_given_up) {
       violate(9, "the newest connection of {} is taken over", connect_.client_id);
     }
     world_.judge(closed, began, nullptr);

@@ -19,6 +19,7 @@ constexpr Activity kMqttActivities[] = {
     {"retain messages", 2, Activity::kLingers, retain_messages},
     {"race retained messages", 2, Activity::kLingers, race_retained_messages},
     {"stay with a short expiry", 2, Activity::kLingers, stay_with_short_expiry},
+    {"stay away", 2, 0, stay_away},
     {"fetch many retained messages", 1, Activity::kLingers, fetch_many_retained},
     {"lose the node of a will", 1, kFaultInCluster, lose_node_of_will},
     {"cut off a bystander", 1, kFaultInCluster, cut_off_bystander},

@@ -29,6 +29,7 @@ void retain_messages(World& world, Dice& dice);
 void race_retained_messages(World& world, Dice& dice);
 void cut_off_retainer(World& world, Dice& dice);
 void stay_with_short_expiry(World& world, Dice& dice);
+void stay_away(World& world, Dice& dice);
 void fetch_many_retained(World& world, Dice& dice);
 
 // A new client of either version, whose session ends with its connection. Its queues have to be

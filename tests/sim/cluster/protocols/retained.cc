@@ -61,6 +61,19 @@ class Retainer {
     violate(7, "retained messages cannot be read: {} {}", closed.code, closed.text);
   }
 
+  // Guarantee 16: no version from a lost history hides these writes.
+  void write_all_again() try {
+    MqttClient client(world_.any_node(dice_), writer_);
+    for (auto& [name, topic] : topics_) {
+      topic = {++last_, {}, {}};
+      client.publish({name, std::to_string(last_), 1, true});
+    }
+    client.serve(now() + 10s, [&] { return client.state().in_flight() == 0; });
+    check_all_nodes();
+  } catch (const Closed& closed) {
+    violate(7, "retained messages cannot be written: {} {}", closed.code, closed.text);
+  }
+
  private:
   static Value value_of(const mqtt::Publish& message) {
     return message.payload.empty() ? kNoMessage : std::stoull(message.payload);
@@ -147,6 +160,7 @@ void retain_messages(World& world, Dice& dice) {
   const auto retainer = std::make_shared<Retainer>(world, dice);
   retainer->write();
   world.lasting_checks.emplace_back([retainer] { retainer->check_all_nodes(); });
+  world.checks_after_disaster.emplace_back([retainer] { retainer->write_all_again(); });
 }
 
 }  // namespace coney::sim::cluster

@@ -30,6 +30,36 @@ void stay_with_short_expiry(World& world, Dice& dice) {
   }
 }
 
+// A session that is present has all its subscriptions, whatever has become of the nodes.
+void stay_away(World& world, Dice& dice) {
+  const mqtt::Connect connect = lasting_client(dice, "absentee");
+  const std::array topics{connect.client_id + "/0", connect.client_id + "/1"};
+  const Time began = now();
+  try {
+    MqttClient client(world.any_node(dice), connect);
+    client.subscribe(topics[0], 0);
+    client.subscribe(topics[1], 1);
+  } catch (const Closed& closed) {
+    return world.judge(closed, began, nullptr);
+  }
+  world.lasting_checks.emplace_back([&world, connect, topics, is_present = true]() mutable {
+    try {
+      MqttClient client(world.nodes.back(), connect);
+      is_present = is_present && client.is_session_present();
+      if (!world.may_have_lost(session_queue(world, connect)))
+        check_session_is_present(connect, client.node(), is_present);
+      std::set<std::string> missing(topics.begin(), topics.end());
+      client.on_message = [&](const mqtt::Publish& message) { missing.erase(message.topic); };
+      for (const std::string& topic : topics) client.publish({topic, "x", 1});
+      if (is_present && !client.serve(now() + 10s, [&] { return missing.empty(); }))
+        violate(4, "a present session lacks its subscription to {}", *missing.begin());
+      client.close();
+    } catch (const Closed& closed) {
+      violate(7, "{} cannot return: {}", connect.client_id, closed.text);
+    }
+  });
+}
+
 // The client subscribes again and again, and each time has to get every retained message.
 void fetch_many_retained(World& world, Dice& dice) {
   constexpr std::size_t kTopics = 250;

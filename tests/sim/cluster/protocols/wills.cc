@@ -66,7 +66,7 @@ class WillWatcher {
         violate(4, "the will of {} is published, although it was cancelled", client_id);
       }
       const Time early = will.alive_at + will.delay - will.came_at;
-      if (early > kTolerance && !world_.has_moved_clocks) {
+      if (early > kTolerance) {
         violate(12, "the will of {} comes {:.1f} s too early", client_id, seconds(early));
       }
     }
@@ -178,7 +178,7 @@ class Testator {
     if (dice.one_in(2)) client_.reset();
     sleep(os::draw(dice, 0s, 1s));
     MqttClient successor(world_.any_node(dice), {connect_.version, connect_.client_id, false});
-    const bool is_in_time = now() + 1s < will_.alive_at + will_.delay && !world_.has_moved_clocks;
+    const bool is_in_time = now() + 1s < will_.alive_at + will_.delay;
     if (is_in_time) will_.fate = Will::Fate::kCancelled;
     successor.close();
   }

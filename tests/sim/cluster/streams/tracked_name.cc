@@ -66,6 +66,11 @@ TrackedName::Value TrackedName::query(StreamClient& client) {
   note_stored(value);
   Sent& found = values_.at(value);
   outdate([&](const Sent& each) { return &each != &found && each.seen_at < asked_at; });
+  // Guarantee 16: what an earlier connection has sent does not lower the value any more.
+  for (auto& [lower, sent] : values_) {
+    if (lower < value && sent.order < found.order)
+      sent.outdated_at = std::min(sent.outdated_at, now());
+  }
   found.seen_at = std::min(found.seen_at, now());
   return value;
 }

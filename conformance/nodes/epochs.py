@@ -1,0 +1,128 @@
+"""A client that has been replaced has no further effect, and no number from a lost history hides a message."""
+
+import pathlib
+import sys
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
+
+from conformance.broker import Broker
+from conformance.checks import check, expect, run_all
+from conformance.mqtt import packets
+from conformance.mqtt.packets import Kind
+from conformance.mqtt.stage import LASTING, Place
+from conformance.nodes.scene import cluster, cut_off, halted, run, until
+from conformance.nodes.vhosts import across_nodes
+from conformance.streams import stage as streams
+from conformance.streams.frames import Code, Key
+
+
+@across_nodes(streams.Place, "the late messages of a replaced publisher hide none of its successor's")
+def late_publisher(first, second, _third):
+    first.writer()
+    old, new = second.connect(), first.connect()
+    expect(old.declare("s", "writer"), Code.OK)
+    with halted(1):
+        old.send([b"late"] * 5)
+        expect(new.declare("s", "writer"), Code.OK)
+        new.publish([b"one"])
+    expect(old.lost_stream(), "s")
+    new.publish([b"two"], first_id=2)
+    new.subscribe("s")
+    expect(new.read_up_to(1), {0: b"one", 1: b"two"})
+
+
+@across_nodes(streams.Place, "an offset that was held up does not replace a higher one, but a prompt one does")
+def late_offset(first, second, _third):
+    new = first.writer()
+    for name, fault in ("halted", halted), ("cut off", cut_off):
+        old = second.connect()
+        with fault(1):
+            old.store("s", name, 5)
+            new.store("s", name, 9)
+            expect(new.stored("s", name), 9)
+        expect(old.stored("s", name), 9)
+    until("the offset to go back", lambda: new.store("s", "halted", 1) or new.stored("s", "halted") == 1)
+
+
+@across_nodes(streams.Place, "an active consumer that was replaced during a partition is told, and reads no more")
+def replaced_member(first, second, _third):
+    new, old = first.writer(), second.connect()
+    old.subscribe("s", **streams.GROUP)
+    expect(old.turn(), (0, True))
+    new.subscribe("s", **streams.GROUP)
+    with cut_off(1):
+        expect(new.turn(), (0, True))
+        new.publish([b"once"])
+    expect((old.lost_stream(), old.has_got(Key.DELIVER), new.read_up_to(0)), ("s", False, {0: b"once"}))
+
+
+@across_nodes(streams.Place, "a stream's publisher goes on during a memory alarm of the leader's node")
+def memory_alarm(first, second, _third):
+    first.writer()
+    writer = second.connect()
+    writer.declare("s")
+    first.broker.ctl("set_vm_memory_high_watermark", "absolute", "1MB")
+    try:
+        until("the alarm", lambda: any(node["mem_alarm"] for node in second.broker.get("/nodes")))
+        for number in range(100):
+            writer.publish([bytes(100_000)], number)
+    finally:
+        first.broker.ctl("set_vm_memory_high_watermark", "0.6")
+    until("the alarm to end", lambda: not any(node["mem_alarm"] for node in second.broker.get("/nodes")))
+
+
+@across_nodes(Place, "a CONNECT that has waited at a halted node does not wipe a newer session")
+def late_connect(first, second, _third):
+    writer = first.connect("writer")
+    second.connect("other")
+    with halted(1):
+        late = second.dial()
+        late.write(packets.connect("device", user=f"{first.vhost}:guest", password="guest"))
+        first.connect("device", **LASTING).subscribe("t").disconnect()
+        writer.publish("t", "kept")
+    assert late.wait(Kind.CONNACK).code != 0
+    expect(first.connect("device", **LASTING).texts(1), ["kept"])
+
+
+@across_nodes(Place, "a subscriber with QoS 0 on a silent node gets no publisher refused")
+def silent_viewer(first, second, _third):
+    client = first.connect("client").subscribe("t")
+    second.connect("viewer").subscribe("t", 0)
+    with halted(1):
+        expect((client.publish("t"), client.texts(1)), (0, ["x"]))
+
+
+class Restored(Broker):
+    def __init__(self, backup):
+        super().__init__(listeners=["mqtt"])
+        self.backup = backup
+
+    def command(self):
+        return [*super().command(), "--restore", self.backup]
+
+
+@check("after a restore, no packet id of the lost history hides a message with QoS 2")
+def restored_ids():
+    with Place.own_broker() as old:
+        reader, writer = old.connect("reader", **LASTING).subscribe("t", 2), old.connect("writer", **LASTING)
+        known = writer.send("other", "before", 2)
+        writer.wait(Kind.PUBREC)
+        old.broker.ctl("backup", backup := old.broker.directory / "backup")
+        writer.release(known)
+        writer.publish("t", "lost", 2)
+        held = reader.peek().id
+        with Restored(backup) as broker, Place(broker, old.vhost) as new:
+            reader = new.connect("reader", **LASTING)
+            expect(new.connect("writer", **LASTING).send("t", "after", 2), known)
+            released = set()
+            while (packet := reader.receive()).kind == Kind.PUBREL:
+                released.add(packet.id)
+                reader.answer(Kind.PUBCOMP, packet.id)
+            expect((packet.payload, packet.id in released or packet.id != held), (b"after", True))
+
+
+if __name__ == "__main__":
+    for each in cluster.nodes:
+        each.add_listener("mqtt")
+        each.add_listener("stream")
+    sys.exit(run(run_all))
