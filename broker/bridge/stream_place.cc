@@ -10,20 +10,34 @@
 #include "broker/topology/definitions/secret_parameters.h"
 #include "broker/topology/parameter_component.h"
 #include "persistence/file/crc32c.h"
+#include "protocols/amqp10/sections.h"
 
 namespace coney {
 namespace {
 
 constexpr std::string_view kOffsetKey = "x-stream-offset";
 
+std::optional<std::int64_t> offset_in_payload(std::string_view payload) {
+  amqp10::Sections sections;
+  if (amqp10::split_message(payload, sections)) return std::nullopt;
+  for (amqp10::Items entries = sections.message_annotations.items(); entries.left() != 0;) {
+    const amqp10::Value key = entries.next(), value = entries.next();
+    if (key.as_text() == kOffsetKey) return value.as_integer();
+  }
+  return std::nullopt;
+}
+
+// Only a message of carry_payload() has no header.
 std::optional<std::int64_t> offset_in(const Message& message) {
+  if (message.header().empty()) return offset_in_payload(message.body());
   if (message.header().find(kOffsetKey) == std::string_view::npos) return std::nullopt;
   return header_in(property_list_of(message).headers.value_or(""), kOffsetKey).as_integer();
 }
 
-bool reads_remote_queue(const BridgePlan& plan) {
-  return plan.kind == BridgeKind::kShovel && (plan.text("src-queue") || plan.text("src-address")) &&
-         !uris_in(plan.definition, "src-").front().host.empty();
+bool has_source_of_unknown_type(const BridgePlan& plan) {
+  if (plan.kind != BridgeKind::kShovel) return false;
+  return plan.text("src-address") ||
+         (plan.text("src-queue") && !uris_in(plan.definition, "src-").front().host.empty());
 }
 
 }  // namespace
@@ -51,7 +65,8 @@ StreamPlace::StreamPlace(const BridgePlan& plan, std::uint64_t date)
     is_stream_ = is_stream_ || mark.date == 0;
     return;
   }
-  is_new_ = start ? *start == amqp::Value::text("next") : is_stream_ || reads_remote_queue(plan);
+  is_new_ =
+      start ? *start == amqp::Value::text("next") : is_stream_ || has_source_of_unknown_type(plan);
   if (is_new_) place_ = Mark{date};
 }
 

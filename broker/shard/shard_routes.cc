@@ -216,8 +216,11 @@ void ShardRoutes::tell(QueueId id, QueueCall call, QueueCaller caller) {
 void ShardRoutes::handle_call(QueueCallMail& mail) {
   Queue* queue = queues_.find(mail.queue);
   if (const QueueId id = mail.queue;
-      waits_for_leader(mail.call) && queues_.waiting_mail().must_wait(queue, id))
+      waits_for_leader(mail.call) && queues_.waiting_mail().must_wait(queue, id)) {
+    auto* const asked = std::get_if<StreamCall>(&mail.call);
+    if (auto* store = asked ? std::get_if<StoreOffset>(&asked->what) : nullptr) store->note_delay();
     return queues_.waiting_mail().hold(id, std::move(mail));
+  }
   if (!queue)
     return shard_.answer(std::move(mail.caller), mail.queue, {.status = QueueStatus::kGone});
   const bool nobody_waits = mail.caller.is_nobody();

@@ -40,7 +40,7 @@ def late_offset(first, second, _third):
             old.store("s", name, 5)
             new.store("s", name, 9)
             expect(new.stored("s", name), 9)
-        expect(old.stored("s", name), 9)
+        expect((name, old.stored("s", name)), (name, 9))
     until("the offset to go back", lambda: new.store("s", "halted", 1) or new.stored("s", "halted") == 1)
 
 

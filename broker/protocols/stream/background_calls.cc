@@ -15,9 +15,7 @@ BackgroundCalls::Number BackgroundCalls::ask(QueueId stream, StreamCall call, Th
   Shard& shard = connection_.shard();
   calls_.emplace(number, Call{stream, std::move(then), bytes + kBytesOfCall, shard.now()});
   bytes_ += bytes + kBytesOfCall;
-  shard.routes().tell(
-      stream, std::move(call),
-      {.connection = connection_.id(), .channel = number, .waits_since = shard.now()});
+  shard.routes().tell(stream, std::move(call), {.connection = connection_.id(), .channel = number});
   return number;
 }
 

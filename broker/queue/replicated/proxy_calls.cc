@@ -41,12 +41,6 @@ Payload ProxyCalls::encode(const QueueCall& call, const QueueCaller& caller, Eff
     effects.cancels = consumers_.begin_cancel(cancel->key);
     return encode_cancel(effects.cancels);
   }
-  if (const auto* store = stream_call_in<StoreOffset>(call);
-      store && proxy_.host().now() > caller.waits_since + StoreOffset::kDelayedAfter) {
-    StoreOffset delayed = *store;
-    delayed.note_delay();
-    return encode_call(QueueCall(StreamCall{std::move(delayed)}));
-  }
   const auto* get = std::get_if<GetCall>(&call);
   effects.keeps = get && !get->no_ack;
   effects.deletes = std::holds_alternative<DeleteCall>(call) && caller.is_nobody();

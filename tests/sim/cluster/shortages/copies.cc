@@ -138,6 +138,23 @@ void move_only_copy(World& world, Dice& dice) {
   probe_through(world, heir, {&queue});
 }
 
+// No single run of the heir is long enough for the whole copy.
+void interrupt_copy(World& world, Dice& dice) {
+  const auto [leader, heir, bystander] = draw_roles(world, dice);
+  const Claim claim(world, heir);
+  Queue& queue = replicated_at(world, dice, leader, 1);
+  add_backlog(world, dice, leader, queue);
+  const NarrowLinks narrow(world, heir);
+  must_fail(bystander, {"add_member", queue.name, heir.name(), "--timeout", "1"});
+  for (int run = 0; run != 6; ++run) {
+    sleep(os::draw(dice, 50s, 60s));
+    if (leader.control({"transfer_leadership", queue.name, heir.name()})) return;
+    dice.one_in(3) ? heir.stop() : dice.one_in(2) ? heir.kill() : heir.cut_power();
+    heir.start();
+  }
+  violate(13, "the copy of {} does not resume after a restart", queue.name);
+}
+
 // The follower votes, and lacks only a few entries, but those are large.
 void rely_on_lagging_follower(World& world, Dice& dice) {
   const auto [leader, follower, laggard] = draw_roles(world, dice);
@@ -268,6 +285,7 @@ constexpr Shortage kShortages[] = {
     {"copy-unfinished", move_only_copy},        {"copy-lagging", rely_on_lagging_follower},
     {"copy-unreported", back_up_before_report}, {"copy-unwritable", rely_on_failing_disk},
     {"copy-refusals", ask_the_impossible},      {"copy-given-up", give_up_node},
+    {"copy-interrupted", interrupt_copy},
 };
 
 }  // namespace

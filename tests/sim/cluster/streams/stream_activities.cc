@@ -184,7 +184,7 @@ void create_super_streams(World& world, Dice& dice) {
     const bool exists = bool(node.get("/api/exchanges/%2F/" + name));
     for (const std::string& partition : partitions) {
       const HttpAnswer bound = node.get("/api/queues/%2F/" + partition + "/bindings");
-      if (bool(bound) != exists || (bound && bound.body.as_array().size() != 2))
+      if (!bound || bound.body.as_array().size() != (exists ? 2 : 0))
         violate(4, "the super stream {} is half made", name);
     }
   });

@@ -43,6 +43,18 @@ class PublishingIdsTest : public testing::Test {
   MessageRef fresh_;
 };
 
+TEST_F(PublishingIdsTest, OnlyTheLastClaimOfThisLeaderMayPublish) {
+  const auto run = [](std::uint64_t id, std::uint64_t claim) {
+    return run_of_letters("a", {.publisher = StreamRun::Publisher{"p", id, {}, claim}});
+  };
+  ids_.claim("p", 7);
+  ids_.claim("p", 3);
+  EXPECT_EQ(judge(run(9, 7)), "refused");
+  EXPECT_EQ(judge(run(1, 3)), "a");
+  ids_.forget();
+  EXPECT_EQ(judge(run(2, 3)), "refused");
+}
+
 TEST_F(PublishingIdsTest, RunsWithoutANameAreNeverDuplicates) {
   for (int times = 0; times != 2; ++times) EXPECT_EQ(judge(run_of_letters("a")), "a");
   EXPECT_FALSE(PublishingIds::track_of(*fresh_));
