@@ -9,7 +9,6 @@
 #include "broker/base/log/log.h"
 #include "broker/bridge/bridges.h"
 #include "broker/cluster/cluster.h"
-#include "broker/cluster/restoring.h"
 #include "broker/config/loader/rabbitmq_data.h"
 #include "broker/protocols/mqtt/state/mqtt_service.h"
 #include "broker/queue/storage/node_storage.h"
@@ -238,8 +237,7 @@ NodeParts::Failure NodeParts::make_shards() {
     shards_.push_back(std::make_unique<Shard>(local_shard(n), context_));
     context_.shards.push_back(shards_.back().get());
   }
-  mqtt_ = std::make_unique<MqttService>(
-      shards_, restored_backup_mark(DataDirectoryPaths(context_.config.data_dir)));
+  mqtt_ = std::make_unique<MqttService>(shards_);
   context_.protocol_services.emplace_back(mqtt_.get());
   log::info(log::Category::kDefault, "{} shards", count);
   return std::nullopt;

@@ -7,9 +7,11 @@
 #include <algorithm>
 #include <set>
 
+#include "broker/client/random_number.h"
 #include "broker/cluster/recovering.h"
 #include "broker/cluster/stored_homes.h"
 #include "broker/model/arguments/resource_text.h"
+#include "broker/topology/definitions/secret_parameters.h"
 #include "persistence/backup/file_copy.h"
 #include "persistence/backup/queue_export.h"
 #include "persistence/backup/queue_import.h"
@@ -60,6 +62,17 @@ StorageResult<void> forget_cluster(const fs::path& database, const StoredDefinit
   return done ? store.commit() : done;
 }
 
+StorageResult<void> begin_history(const fs::path& database) {
+  const auto store = DefinitionStore::open(database);
+  if (!store) return store.error();
+  auto done = (*store)->begin();
+  if (done)
+    done = (*store)->put(
+        GlobalParameterRecord{std::string(kHistoryParameter),
+                              std::to_string(random_number() % (std::uint64_t{1} << 53))});
+  return done ? (*store)->commit() : done;
+}
+
 class Filling {
  public:
   Filling(const DataDirectoryPaths& data, const fs::path& backup, const Manifest& manifest)
@@ -73,7 +86,7 @@ class Filling {
         std::ranges::count(manifest_.files, "cluster.sqlite", &BackupFile::name) != 0;
     auto done = copy_files(!is_of_member);
     if (done && is_of_member) done = copy_queues_of_member(*stored);
-    if (done && (is_of_member || manifest_.is_of_cluster)) done = detach_definitions(*stored);
+    if (done) done = detach_definitions(*stored, is_of_member || manifest_.is_of_cluster);
     if (done && DataDirectory::has_stream_formats(backup_))
       done = DataDirectory::use_stream_formats(data_);
     for (const fs::path& folder : {data_.wal_path(), data_.segments_path(), data_.path()}) {
@@ -101,11 +114,12 @@ class Filling {
   }
 
   // SQLite's log would not follow the draft to its new name, and that of an earlier draft is wrong.
-  StorageResult<void> detach_definitions(const StoredDefinitions& stored) {
+  StorageResult<void> detach_definitions(const StoredDefinitions& stored, bool has_cluster) {
     const std::string log = draft_.string() + "-wal";
     auto done = files_.remove(log);
     if (done) done = files_.remove(draft_.string() + "-shm");
-    if (done) done = forget_cluster(draft_, stored);
+    if (done && has_cluster) done = forget_cluster(draft_, stored);
+    if (done) done = begin_history(draft_);
     std::error_code error;
     if (!done || !fs::exists(log, error)) return done;
     return StorageError{StorageErrorCode::kIo, "cannot finish writing " + draft_.string()};

@@ -9,13 +9,13 @@ import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
-from conformance.checks import check, expect, run_all
+from conformance.checks import expect, run_all
 from conformance.mqtt.client import Closed
 from conformance.mqtt.packets import V5, Kind, Reason, Will, framed, sized, subscribe
 from conformance.mqtt.stage import LASTING, Place, queue_of
 from conformance.mqtt.steps import expect_retained
 from conformance.nodes import vhosts
-from conformance.nodes.scene import EVERY_NODE, await_view, cluster, cut_off, halted, run, until, without
+from conformance.nodes.scene import EVERY_NODE, cluster, cut_off, halted, run, until, without
 from conformance.waiting import SLOWDOWN
 
 TICKTIME = 10  # Seconds after which a silent node is given up, and the wills of its clients are published.

@@ -21,7 +21,6 @@ void SessionHold::claim(SessionRecord wanted, bool clean_start,
   nonce_ = nonce_of_claim(session_.scope().shard().wall_time(), wanted.node, ++claims_of_process);
   const auto claim = std::make_shared<SessionClaim>(
       SessionClaim{session_.client_id(), nonce_, clean_start, std::move(wanted)});
-  claim->wanted.lost_ids.backup = session_.service().backup();
   Shard& shard = session_.scope().shard();
   const bool has_paused = shard.connections().recent_pause().count() != 0;
   claim->follows_pause = has_paused && shard.is_in_cluster();

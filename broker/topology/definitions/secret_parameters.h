@@ -24,13 +24,17 @@ inline std::string copied_stream_parameter(const std::string& vhost, const std::
 // The id of a shovel or federation link follows; see bridge/stream_place.h.
 inline constexpr std::string_view kStreamPlacePrefix = "coney.stream_place.";
 
+// Each restore gives it a new random number. Clients may know a history that the backup lacks.
+inline constexpr std::string_view kHistoryParameter = "coney.restored_history";
+
 // It changes all the time, so it causes no event and no entry of the audit log.
 inline bool is_progress_parameter(std::string_view name) {
   return name.starts_with(kStreamPlacePrefix);
 }
 // No list and no export has it.
 inline bool is_hidden_parameter(std::string_view name) {
-  return name.starts_with(kMoveParameter) || is_progress_parameter(name);
+  return name.starts_with(kMoveParameter) || is_progress_parameter(name) ||
+         name == kHistoryParameter;
 }
 
 inline bool is_secret_parameter(std::string_view name) {

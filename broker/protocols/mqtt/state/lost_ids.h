@@ -11,13 +11,12 @@ namespace coney {
 struct LostIds {
   static constexpr unsigned kBlock = 16;
 
-  std::uint64_t backup = 0;  // The mark of the last restore that the session has seen, or 0.
+  std::uint64_t history = 0;  // See kHistoryParameter. It is 0 before any restore.
   bool may_exist = false;
   std::string released{};  // A bit for each block.
 
-  // The session goes on at a node that has this mark. A node that has joined later has none.
-  LostIds at_node_of(std::uint64_t mark) const {
-    return mark == 0 || mark == backup ? *this : LostIds{mark, true};
+  LostIds continued_in(std::uint64_t present) const {
+    return present == history ? *this : LostIds{present, true};
   }
   bool may_include(std::uint16_t id) const {
     const unsigned block = id / kBlock;

@@ -44,8 +44,8 @@ class MqttService::Part {
 };
 
 // A node without MQTT does nothing until an operator asks.
-MqttService::MqttService(const std::vector<std::unique_ptr<Shard>>& shards, std::uint64_t backup)
-    : shard_(*shards.front()), backup_(backup) {
+MqttService::MqttService(const std::vector<std::unique_ptr<Shard>>& shards)
+    : shard_(*shards.front()) {
   for (const auto& shard : shards) parts_.push_back(std::make_unique<Part>(*shard));
   if (shard_.config().mqtt.is_on)
     shard_.deliver_task(

@@ -30,7 +30,7 @@ class MqttService {
   using Then = std::function<void(std::optional<Answer>)>;
 
   // The destructor does not use the shards.
-  MqttService(const std::vector<std::unique_ptr<Shard>>& shards, std::uint64_t backup);
+  explicit MqttService(const std::vector<std::unique_ptr<Shard>>& shards);
   ~MqttService();
 
   // ---- for operators ----
@@ -47,8 +47,6 @@ class MqttService {
   // Counts the times that this node of a cluster has stood still, including one that the service
   // has not noticed yet. It answers at once.
   std::uint32_t stalls(std::chrono::steady_clock::time_point now) const;
-  // The mark of the backup that this node was restored from, or 0.
-  std::uint64_t backup() const { return backup_; }
   // The sums of MqttTraffic::counts on this node.
   auto& traffic() { return traffic_; }
   // Runs `task` on the vhost's shard. Tasks of one thread run in order.
@@ -61,8 +59,7 @@ class MqttService {
   void watch_node();
   void find_stores();
 
-  Shard& shard_;  // The first one.
-  const std::uint64_t backup_;
+  Shard& shard_;                              // The first one.
   std::vector<std::unique_ptr<Part>> parts_;  // By shard.
   std::uint64_t catalog_version_ = 0;
   unsigned ticks_ = 0;

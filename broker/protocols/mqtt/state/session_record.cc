@@ -45,7 +45,7 @@ void visit_parts(auto& fields, SessionPart<SessionRecord> auto& record) {
   fields(record.is_imported);
   fields(record.due_retained);
   fields(record.repeated);
-  fields(record.lost_ids.backup);
+  fields(record.lost_ids.history);
   fields(record.lost_ids.may_exist);
   fields(record.lost_ids.released);
   for (auto& message : record.incoming) {

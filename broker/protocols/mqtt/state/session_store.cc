@@ -7,6 +7,7 @@
 #include "broker/protocols/mqtt/state/session_queues.h"
 #include "broker/shard/peer_links.h"
 #include "broker/shard/server_context.h"
+#include "broker/topology/definitions/secret_parameters.h"
 
 namespace coney {
 namespace {
@@ -22,6 +23,13 @@ std::vector<std::string> unpermitted_shares(const SessionClaim& claim,
     if (!claim.permitted_shares.contains(share.filter)) filters.push_back(share.filter);
   }
   return filters;
+}
+
+std::uint64_t history_of(const Catalog& catalog) {
+  const auto found = catalog.global_parameters().find(std::string(kHistoryParameter));
+  return found == catalog.global_parameters().end()
+             ? 0
+             : std::strtoull(found->second->value.c_str(), nullptr, 10);
 }
 
 }  // namespace
@@ -271,13 +279,14 @@ void SessionStore::clear_the_way(const ClaimPtr& claiming, const std::optional<S
   const SessionClaim& claim = claiming->claim;
   SessionGrant& grant = claiming->grant;
   grant = {goes_on(claim, old), claim.wanted, retained_->fullness()};
+  grant.record.lost_ids.history = history_of(shard_.catalog());
   if (old && grant.is_present) {
     grant.record.shares = old->shares;
     grant.record.incoming = old->incoming;
     for (IncomingQos2& each : grant.record.incoming)
       each.is_doubtful |= old_version.epoch < table_.log->first_live_epoch();
     grant.record.repeated = old->repeated;
-    grant.record.lost_ids = old->lost_ids.at_node_of(claim.wanted.lost_ids.backup);
+    grant.record.lost_ids = old->lost_ids.continued_in(grant.record.lost_ids.history);
     grant.record.released = old->released;
     grant.record.received = old->received;
     grant.record.due_retained = old->due_retained;

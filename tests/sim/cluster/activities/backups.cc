@@ -168,6 +168,7 @@ class Meter {
     bool has_come = false;
     client.on_message = [&](const mqtt::Publish&) { has_come = true; };
     client.subscribe(connect_.client_id, 2);
+    state.last_id = 0;
     client.publish(reading());
     if (!client.serve(now() + 20s, [&] { return has_come; }))
       violate(16, "the restored broker drops a new message with QoS 2");
