@@ -63,7 +63,7 @@ class SmallBroker::Node final : private TopologySink {
       shards_.push_back(std::make_unique<Shard>(ShardId{n}, context_));
       context_.shards.push_back(shards_.back().get());
     }
-    mqtt_ = std::make_unique<MqttService>(*shards_.front());
+    mqtt_ = std::make_unique<MqttService>(shards_);
     context_.protocol_services.emplace_back(mqtt_.get());
     open_storage();
     check(!topology_.create_defaults(context_.config.defaults), "the defaults are created");
