@@ -86,6 +86,8 @@ std::optional<KeyedIndex::Replaced> KeyedIndex::apply(QueuePosition position,
     replaced.before = std::move(known);
   }
   if (loses || entry.is_tombstone) discard(entry, record->key, now);
+  if (loses && known.is_tombstone && !entry.is_tombstone && position > known.position)
+    put_last(known);
   if (loses) return std::nullopt;
   if (!entry.is_tombstone) {
     if (topics_) topics_->add(at->first, position);
@@ -113,6 +115,16 @@ void KeyedIndex::discard(const Entry& entry, std::string_view key, std::uint64_t
   garbage_.push_back({{entry.position, entry.size, true}, now});
   garbage_bytes_ += entry.size + kBytesPerGarbage;
   if (entry.is_tombstone) garbage_.back().tombstone_of = key;
+}
+
+// A tombstone has to outlast a late value that it hides, so the two change places.
+void KeyedIndex::put_last(const Entry& tombstone) {
+  const auto found = std::find_if(
+      garbage_.begin(), garbage_.end(),
+      [&tombstone](const Garbage& each) { return each.message.position == tombstone.position; });
+  if (found == garbage_.end()) return;
+  found->since = garbage_.back().since;
+  std::swap(*found, garbage_.back());
 }
 
 void KeyedIndex::sort_garbage() {

@@ -107,6 +107,7 @@ class KeyedIndex {
   };
 
   void discard(const Entry& entry, std::string_view key, std::uint64_t now);
+  void put_last(const Entry& tombstone);
   void uncount(const Entry& entry);
 
   std::uint64_t cache_bytes_;

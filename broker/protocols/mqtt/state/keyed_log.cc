@@ -119,21 +119,30 @@ void KeyedLog::add(Write write) {
 void KeyedLog::write_newest(const KeyedRecord& record, std::function<void(bool)> then) {
   Write write{record.encode(), std::move(then), shard_.is_in_cluster() && may_stamp(),
               shard_.uptime()};
-  if (write.needs_stamp && is_loaded_) write.old_stamp = KeyVersion{index_.end()};
+  if (write.needs_stamp && is_loaded_) write.known_end = index_.end();
   add(std::move(write));
 }
 
-// The clock decides only between writes that have seen the same log.
+// Small errors of the estimate must not reorder this node's writes.
+std::uint64_t KeyedLog::leaders_time_at(std::uint64_t uptime) {
+  constexpr std::uint64_t kSmallError = 5000;
+  const std::uint64_t time = leaders_clock_.value_or(shard_.wall_time() - shard_.uptime()) + uptime;
+  if (time > last_time_ || time + kSmallError < last_time_) last_time_ = time;
+  return last_time_;
+}
+
+// A write that was held up yields to one that this node had not read then, and that began later.
 void KeyedLog::stamp(Write& write) {
   constexpr std::uint64_t kHeldUp = 1000;  // Milliseconds.
   if (!std::exchange(write.needs_stamp, false)) return;
-  const std::uint64_t age = shard_.uptime() - write.since;
-  if (age < kHeldUp) write.old_stamp.reset();
-  const std::uint64_t time =
-      shard_.wall_time() + static_cast<std::uint64_t>(clock_difference()) - age;
-  const KeyVersion wanted{write.old_stamp ? write.old_stamp->epoch : index_.end(), time};
-  last_stamp_ = std::max(last_stamp_, wanted);
-  write.message = KeyedRecord::decode(*write.message)->encode(last_stamp_);
+  const KeyedRecord record = KeyedRecord::decode(*write.message).value();
+  const KeyVersion as_of_then{write.known_end, leaders_time_at(write.since)};
+  const auto rival = index_.entries().find(record.key);
+  write.is_overtaken = shard_.uptime() >= write.since + kHeldUp &&
+                       rival != index_.entries().end() && rival->second.version > as_of_then &&
+                       rival->second.version.nonce > as_of_then.nonce;
+  last_stamp_ = std::max(last_stamp_, KeyVersion{index_.end(), as_of_then.nonce});
+  write.message = record.encode(write.is_overtaken ? as_of_then : last_stamp_);
 }
 
 void KeyedLog::set_write_bytes(std::uint64_t bytes) {
@@ -219,7 +228,6 @@ void KeyedLog::begin_round() {
                               bytes < kMostBytes && !writes_[round_->writes].needs_stamp;)
     bytes += writes_[round_->writes++].message->size();
   round_->waiting = writable - round_->writes;
-  round_->last_stamp = last_stamp_;
   const bool has_earlier_writes = round_->writes < std::min(writable, writes_before_readers_);
   if (!has_earlier_writes) round_->readers = std::exchange(readers_, {});
   const auto leaves_mark = [](const Reader& each) { return each.reading.leaves_mark; };
@@ -386,12 +394,6 @@ void KeyedLog::replace_index(KeyedIndex rebuilt) {
   }
 }
 
-bool KeyedLog::is_overtaken(const Write& write) const {
-  if (!write.old_stamp) return false;
-  const auto winner = index_.entries().find(KeyedRecord::decode(*write.message)->key);
-  return winner != index_.entries().end() && winner->second.version > round_->last_stamp;
-}
-
 // A write that was not read back is repeated, which changes nothing.
 void KeyedLog::end_round(bool has_read) {
   const auto keep = shared_from_this();
@@ -405,7 +407,7 @@ void KeyedLog::end_round(bool has_read) {
     const Write write = std::move(writes_.front());
     set_write_bytes(write_bytes_ - write.message->body().size() - kBytesPerRequest);
     writes_.pop_front();
-    write.then(!is_overtaken(write));
+    write.then(!write.is_overtaken);
   }
   answer(std::exchange(round->readers, {}), has_read, !round->has_failed_mark);
   round_.reset();

@@ -85,10 +85,10 @@ class KeyedLog : public std::enable_shared_from_this<KeyedLog> {
   struct Write {
     MessageRef message;
     std::function<void(bool)> then;
-    bool needs_stamp = false;  // It waits until a round has read the log.
-    std::uint64_t since = 0;   // An uptime.
-    // The end of the log at that time, if it was known. It stays only if the write is held up.
-    std::optional<KeyVersion> old_stamp{};
+    bool needs_stamp = false;              // It waits until a round has read the log.
+    std::uint64_t since = 0;               // An uptime.
+    QueuePosition known_end = UINT64_MAX;  // Of the log at that time.
+    bool is_overtaken = false;
   };
   struct Reader {
     std::function<void(bool)> then;
@@ -99,7 +99,6 @@ class KeyedLog : public std::enable_shared_from_this<KeyedLog> {
     std::size_t writes = 0;   // The first of writes_.
     std::size_t marks = 0;    // 1 if a mark follows the writes.
     std::size_t waiting = 0;  // The writes behind those when the round began.
-    KeyVersion last_stamp{};  // No write of this node in the log has a higher one.
     bool has_asked_for_pulse = false;
     bool has_failed_mark = false;
     bool creates = false;
@@ -125,7 +124,7 @@ class KeyedLog : public std::enable_shared_from_this<KeyedLog> {
   bool has_news() const;
   bool may_stamp() const;
   void stamp(Write& write);
-  bool is_overtaken(const Write& write) const;
+  std::uint64_t leaders_time_at(std::uint64_t uptime);
   void on_declared(const TopologyAnswer& answer);
   void on_published(const PublishAnswer& answer);
   void count();
@@ -154,6 +153,7 @@ class KeyedLog : public std::enable_shared_from_this<KeyedLog> {
   std::uint64_t first_live_epoch_ = 0;
   std::optional<std::uint64_t> leaders_clock_;  // Its time minus this shard's uptime.
   KeyVersion last_stamp_;
+  std::uint64_t last_time_ = 0;
 
   // The last chunks that fetch() has read, until a tick.
   std::vector<std::vector<BrowsedMessage>> fetched_;

@@ -84,7 +84,8 @@ StreamPublisher::Entry StreamPublisher::make_entry() {
   for (std::string& message : messages) {
     const MessageId id = add_message(entry);
     const std::string body = world_.ledger.body_of(id);
-    message = encode_message(world_, {.body = body, .is_persistent = id % 2 == 0}, id, {});
+    message = encode_message(
+        world_, {.body = body, .is_persistent = id % 2 == 0 || stream_.shovelled_to}, id, {});
   }
   using enum streams::Compression;
   entry.sent.entry = is_batch

@@ -148,10 +148,12 @@ void remove_all_garbage(KeyedIndex& index, KeyedMessages& log) {
   EXPECT_LE(log.size(), values.size() + 1);
 }
 
-TEST(KeyedIndexProperty, RemovingGarbageRevivesNoValueThatPrecedesItsTombstone) {
+TEST(KeyedIndexProperty, RemovingGarbageRevivesNoValue) {
   std::mt19937_64 random(test::seed_of_this_run());
   for (int round = 0; round != 100 && !HasFailure(); ++round) {
     KeyedMessages log = random_keyed_log(random, false);
+    // The last message always stays, and so does the garbage behind it.
+    log.emplace(log.size(), KeyedRecord{"last", {}, "x"}.encode());
     KeyedIndex index(UINT64_MAX);
     if (round % 2 == 0) {
       for (const auto& [position, message] : log) index.apply(position, message, 0);

@@ -78,13 +78,18 @@ TEST(RetainedMessageFormat, IsAStoredMessageWithItsTrailer) {
   EXPECT_EQ(std::string(stored.prefix()).append(stored.data()), golden);
 }
 
-const std::string kSession = bytes(
+const std::string kSessionOf040 = bytes(
     "02 03 04 05 01 AC02"                  // The connection, and the expiry.
     "01 77 01 74 09 01"                    // The will, its topic and its delay; has_queues.
     "01 0A 2473686172652F672F74 01 01 06"  // The shared subscriptions.
     "01 07 08 01 02 0A 0B 01 0C"           // Incoming, released and received with QoS 2.
     "01 00 01"                             // follows_mosquitto, has_held_will and is_imported.
     "01 01 66 01 67");                     // The retained messages that are due.
+const std::string kSession =
+    kSessionOf040 + bytes(
+                        "01 0D"        // The seeds of repeated messages.
+                        "0E 01 01 72"  // The lost ids.
+                        "01 0F");      // The doubt and the token of each incoming message.
 
 TEST(SessionRecordFormat, HasEveryFieldInItsPlace) {
   const SessionRecord record{
@@ -97,14 +102,26 @@ TEST(SessionRecordFormat, HasEveryFieldInItsPlace) {
       .will_delay = 9,
       .has_queues = true,
       .shares = {{"$share/g/t", {.qos = 1, .retain_as_published = true, .id = 6}}},
-      .incoming = {{.id = 7, .seed = 8, .is_routed = true, .is_routing = true}},
+      .incoming = {{.id = 7,
+                    .seed = 8,
+                    .is_routed = true,
+                    .is_routing = true,
+                    .is_doubtful = true,
+                    .token = 15}},
       .released = {10, 11},
       .received = {12},
       .follows_mosquitto = true,
       .is_imported = true,
-      .due_retained = {{"f", "g"}}};
+      .due_retained = {{"f", "g"}},
+      .repeated = {13},
+      .lost_ids = {14, true, "r"}};
   EXPECT_EQ(record.encode(), kSession);
   EXPECT_EQ(SessionRecord::decode(kSession).value_or(SessionRecord{}).encode(), kSession);
+}
+
+TEST(SessionRecordFormat, ARecordOfTheLastReleaseIsReadWhole) {
+  EXPECT_EQ(SessionRecord::decode(kSessionOf040).value_or(SessionRecord{}).encode(),
+            kSessionOf040 + std::string(6, 0));
 }
 
 TEST(SessionRecordFormat, TheFieldsOfALaterReleaseAreSkipped) {
