@@ -159,7 +159,8 @@ void Bridge::consume(Clock::time_point now) {
 
 void Bridge::store_place(Clock::time_point now, bool is_last) {
   const std::optional<std::string> value = place_.take_change(now, is_last);
-  if (!value && !(ends_for_good_ && place_.is_stored())) return;
+  plan_.stream_place = ends_for_good_ ? "" : place_.stored();
+  if (!value && !(ends_for_good_ && !place_.stored().empty())) return;
   const std::string name = StreamPlace::parameter_of(plan_, context_.server.config);
   context_.server.topology->submit({}, ends_for_good_ ? TopologyCommand(DeleteGlobalParameter{name})
                                                       : PutGlobalParameter{{name, value.value()}});
@@ -172,7 +173,7 @@ void Bridge::on_delivery(DeliveryTag tag, bool redelivered, MessageRef message) 
   if (!route_.acknowledges && source_.channel()) tag = 0;
   if ((tag != 0 && room() == 0) || !source_.session()->error().empty()) return;
   using enum StreamPlace::Verdict;
-  const auto verdict = place_.take(tag, *message);
+  const auto verdict = place_.take(tag, *message, plan_.local_stream);
   if (verdict == kIsOfOtherHistory) return source_.session()->fail(kOtherHistory);
   if (verdict == kBeginsEarlier)
     return source_.session()->fail(

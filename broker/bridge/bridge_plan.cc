@@ -64,13 +64,13 @@ std::vector<Upstream> upstreams_of(const Vhost& vhost, const PolicyRecord& polic
   return upstreams;
 }
 
-bool reads_local_stream(const Catalog& catalog, const BridgePlan& plan) {
+StoredQueueId local_stream_of(const Catalog& catalog, const BridgePlan& plan) {
   const auto name = plan.kind == BridgeKind::kShovel ? plan.text("src-queue") : std::nullopt;
-  if (!name) return false;
+  if (!name) return {};
   const AmqpUri uri = uris_in(plan.definition, "src-").front();
   const Vhost* vhost = uri.host.empty() ? catalog.find_vhost(uri.vhost) : nullptr;
   const CatalogQueue* queue = vhost ? vhost->find_queue(*name) : nullptr;
-  return queue && queue->settings->type == QueueType::kStream;
+  return queue && queue->settings->type == QueueType::kStream ? queue->stored_id : StoredQueueId{};
 }
 
 class Planner {
@@ -216,7 +216,7 @@ BridgePlans plan_bridges(const Catalog& catalog, const Config& config) {
   for (auto& [id, plan] : planner.plans.by_id) {
     const auto place = catalog.global_parameters().find(StreamPlace::parameter_of(plan, config));
     if (place != catalog.global_parameters().end()) plan.stream_place = place->second->value;
-    plan.reads_local_stream = reads_local_stream(catalog, plan);
+    plan.local_stream = local_stream_of(catalog, plan);
   }
   return std::move(planner.plans);
 }

@@ -26,7 +26,7 @@ struct BridgePlan {
   QueueId queue_id;
   // These count when it begins; see StreamPlace.
   std::string stream_place;
-  bool reads_local_stream = false;
+  StoredQueueId local_stream{};  // Is set if the source is a stream of this cluster.
 
   // The same on each node.
   std::string id() const;

@@ -27,7 +27,9 @@ class BridgeTask {
   // Is called when the task has asked for it, and every Bridges::kTick.
   virtual void turn(Clock::time_point now) = 0;
   // REQUIRES: the plan continues the present one.
-  virtual void update(const BridgePlan& /*plan*/) {}
+  virtual void update(const BridgePlan& plan) {
+    if (plan.local_stream != StoredQueueId{}) plan_.local_stream = plan.local_stream;
+  }
   // The task takes nothing new, and ends once its messages have arrived, or at the deadline. With
   // `for_good`, it deletes what it has declared at the source.
   virtual void stop(bool for_good, Clock::time_point deadline) = 0;

@@ -206,6 +206,9 @@ void Bridges::turn(const std::string& id) {
   tell_of_refusal(running);
   if (!running.leaves || !running.bridge->has_ended()) return;
   announce(*running.bridge, "removed");
+  // The last place has not come back through the definitions yet.
+  if (const auto next = plans_.by_id.find(id); next != plans_.by_id.end())
+    next->second.stream_place = running.bridge->plan().stream_place;
   running_.erase(found);
   begin(id);
 }

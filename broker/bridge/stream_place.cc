@@ -34,6 +34,22 @@ std::optional<std::int64_t> offset_in(const Message& message) {
   return header_in(property_list_of(message).headers.value_or(""), kOffsetKey).as_integer();
 }
 
+// The host is left out, because another one may lead to the same stream. A shovel that begins in
+// the past does so again for a new destination.
+std::uint32_t checksum_of_source(const BridgePlan& plan) {
+  if (plan.kind != BridgeKind::kShovel) return 0;
+  const amqp::Table arguments = plan.table("src-consumer-args");
+  std::string settings =
+      uris_in(plan.definition, "src-").front().vhost + encoded_arguments(arguments);
+  for (const char* key : {"src-queue", "src-address"}) settings += plan.text(key).value_or("");
+  if (const amqp::Value* start = arguments.find(kOffsetKey);
+      start && *start != amqp::Value::text("next")) {
+    for (const char* key : {"dest-queue", "dest-exchange", "dest-address"})
+      settings += plan.text(key).value_or("");
+  }
+  return crc32c(settings);
+}
+
 bool has_source_of_unknown_type(const BridgePlan& plan) {
   if (plan.kind != BridgeKind::kShovel) return false;
   return plan.text("src-address") ||
@@ -47,13 +63,12 @@ std::string StreamPlace::parameter_of(const BridgePlan& plan, const Config& conf
 }
 
 StreamPlace::StreamPlace(const BridgePlan& plan, std::uint64_t date)
-    : source_(crc32c(plan.text("src-queue").value_or("") + plan.text("src-address").value_or("") +
-                     encoded_arguments(plan.table("src-consumer-args")))),
+    : source_(checksum_of_source(plan)),
       stored_(plan.stream_place),
-      may_be_stream_(!plan.exchange && !plan.text("src-exchange")) {
+      may_be_stream_(plan.kind == BridgeKind::kShovel && !plan.text("src-exchange")) {
   const amqp::Table arguments = plan.table("src-consumer-args");
   const amqp::Value* start = arguments.find(kOffsetKey);
-  is_stream_ = start || plan.reads_local_stream;
+  is_stream_ = start || plan.local_stream != StoredQueueId{};
   std::istringstream words(stored_);
   std::uint32_t source = 0;
   std::uint64_t end = 0;
@@ -89,12 +104,15 @@ void StreamPlace::note_no_stream() {
   place_.reset();
 }
 
-StreamPlace::Verdict StreamPlace::take(DeliveryTag tag, const Message& message) {
+StreamPlace::Verdict StreamPlace::take(DeliveryTag tag, const Message& message,
+                                       StoredQueueId stream) {
   const bool is_first = std::exchange(is_first_, false);
   const auto offset = may_be_stream_ && tag != 0 ? offset_in(message) : std::nullopt;
   if (!offset || *offset < 0) return Verdict::kForward;
   if (!std::exchange(is_stream_, true) && place_ && !is_new_) return Verdict::kBeginsEarlier;
-  const Mark mark{0, static_cast<std::uint64_t>(*offset), crc32c(message.body()), false, tag};
+  const std::uint32_t checksum =
+      crc32c(message.header()) ^ crc32c(message.body()) ^ static_cast<std::uint32_t>(stream);
+  const Mark mark{0, static_cast<std::uint64_t>(*offset), checksum, false, tag};
   if (!place_ || !place_->offset) {
     place_ = mark;
     next_store_ = {};
@@ -103,7 +121,8 @@ StreamPlace::Verdict StreamPlace::take(DeliveryTag tag, const Message& message) 
       place_ = Mark{};
       return Verdict::kIsOfOtherHistory;
     }
-    if (place_->has_arrived) return Verdict::kHasArrived;
+    // Over AMQP 1.0 an ordinary queue ignores the start, so this may be another message.
+    if (place_->has_arrived && !message.header().empty()) return Verdict::kHasArrived;
   }
   open_.push_back(mark);
   return Verdict::kForward;

@@ -35,12 +35,13 @@ class StreamPlace {
   // messages.
   void note_no_stream();
 
-  Verdict take(DeliveryTag tag, const Message& message);
+  // See BridgePlan::local_stream.
+  Verdict take(DeliveryTag tag, const Message& message, StoredQueueId stream);
   void note_arrived(DeliveryTag up_to);
   // Is called while the consumer could get messages. Returns true if it has to begin anew.
   bool has_waited_in_vain(Time now);
 
-  bool is_stored() const { return !stored_.empty(); }
+  const std::string& stored() const { return stored_; }
   // Returns the parameter's value if it is time to store another.
   std::optional<std::string> take_change(Time now, bool is_last);
 

@@ -1,6 +1,7 @@
 """A client that has been replaced has no further effect, and no number from a lost history hides a message."""
 
 import pathlib
+import signal
 import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
@@ -90,6 +91,19 @@ def silent_viewer(first, second, _third):
     second.connect("viewer").subscribe("t", 0)
     with halted(1):
         expect((client.publish("t"), client.texts(1)), (0, ["x"]))
+
+
+@across_nodes(Place, "a retained message that waits for a leader replaces one that was acknowledged before it")
+def held_up_retained(*places):
+    clients = [place.connect(f"client-{number}") for number, place in enumerate(places)]
+    clients[0].publish("t", "first", retain=True)
+    clients[2].publish("t", "old", retain=True)
+    cluster.nodes[0].process.send_signal(signal.SIGSTOP)
+    try:
+        expect(clients[1].publish("t", "new", retain=True), 0)
+    finally:
+        cluster.nodes[0].process.send_signal(signal.SIGCONT)
+    expect(clients[2].subscribe("t").texts(1), ["new"])
 
 
 class Restored(Broker):

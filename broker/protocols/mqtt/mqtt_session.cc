@@ -276,7 +276,7 @@ void MqttSession::end(bool is_taken_over) {
   if (hold_.lasts() && is_useless()) record.expiry = 0;
   retained_.leave_rest_to_successor();
   system_topics_.add_counts();
-  hold_.release(publisher_.take_unrouted());
+  hold_.release(publisher_.take_unrouted(), hold_.lasts() ? retained_.page_under_way() : nullptr);
 }
 
 void MqttSession::record_refusal(const ProtocolError& error) {

@@ -178,8 +178,15 @@ void RetainedFeed::send(QueueId queue, bool keeps_backlog, const std::vector<Mes
     save_rest();
     keeps_backlog || state_->lookups.empty() ? feed() : await_empty(queue);
   };
-  session_.scope().shard().publish_to(queue, std::vector(copies),
-                                      session_.later<PublishAnswer>(taken));
+  state_->is_page_taken = std::make_shared<std::atomic<bool>>(false);
+  const auto answered = [is_taken = state_->is_page_taken, count = copies.size(),
+                         then = session_.later<PublishAnswer>(taken)](const PublishAnswer& answer) {
+    std::size_t n = 0;
+    while (n != count && answer.has_taken(n)) ++n;
+    *is_taken = n == count;
+    then(answer);
+  };
+  session_.scope().shard().publish_to(queue, std::vector(copies), answered);
 }
 
 void RetainedFeed::await_empty(QueueId queue) {

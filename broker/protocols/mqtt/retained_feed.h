@@ -3,6 +3,7 @@
 // by page, so they keep to the client's window and come again if they are not acknowledged. Lives
 // in its MqttSession, and is used only on that shard.
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -33,6 +34,11 @@ class RetainedFeed {
   void begin();
   // A lasting session's record carries what has not reached its queues to the next connection.
   void leave_rest_to_successor();
+  // Is not null if that rest begins with a page that is on its way, and is set when its queue has
+  // it.
+  std::shared_ptr<std::atomic<bool>> page_under_way() const {
+    return state_ && state_->under_way ? state_->is_page_taken : nullptr;
+  }
   void take_rest_of_predecessor();
 
   // Is called for each delivery with the retain flag. Returns false for a copy that has expired, or
@@ -56,6 +62,7 @@ class RetainedFeed {
     std::size_t queued_pages = 0;  // Their last copies have not come back.
     std::size_t unanswered = 0;    // The last lookups, which wait for their binding and SUBACK.
     std::optional<DueRetained> under_way;  // The page that its queue is not known to have.
+    std::shared_ptr<std::atomic<bool>> is_page_taken;
     bool is_feeding = false;
     std::uint64_t saved_at = 0;  // An uptime.
     // The requests that have made bindings, and those of them that a search has followed.

@@ -13,6 +13,13 @@ namespace {
 
 std::atomic<std::uint32_t> claims_of_process{0};
 
+void await_page(Shard& shard, const std::shared_ptr<std::atomic<bool>>& is_taken,
+                const std::function<void()>& then, int looks = 100) {
+  if (!is_taken || *is_taken || looks == 0 || shard.is_ending()) return then();
+  shard.run_after(std::chrono::milliseconds(10),
+                  [=, &shard] { await_page(shard, is_taken, then, looks - 1); });
+}
+
 }  // namespace
 
 void SessionHold::claim(SessionRecord wanted, bool clean_start,
@@ -80,20 +87,26 @@ bool SessionHold::is_verified() {
 }
 
 // The successor may be on another node, whose commands could overtake those of this connection.
-void SessionHold::release(std::vector<MessageRef> unrouted) {
+void SessionHold::release(std::vector<MessageRef> unrouted,
+                          const std::shared_ptr<std::atomic<bool>>& is_page_taken) {
   if (nonce_ == 0) return;
   auto task = [nonce = std::exchange(nonce_, 0),
                last = is_granted_ ? std::optional(record_) : std::nullopt,
-               unrouted = std::move(unrouted)](SessionStore& store) {
+               unrouted = std::move(unrouted), is_page_taken](SessionStore& store) mutable {
+    if (last && is_page_taken && *is_page_taken && !last->due_retained.empty())
+      last->due_retained.erase(last->due_retained.begin());
     store.release(nonce, last, unrouted);
   };
   ClientScope& scope = session_.scope();
-  MqttService& service = session_.service();
-  if (!scope.has_commands()) return service.with_sessions(scope.vhost_name(), std::move(task));
-  submit(scope.shard(), PermittedCommand::catching_up(),
-         [&service, vhost = scope.vhost_name(), task = std::move(task)](const TopologyAnswer&) {
-           service.with_sessions(vhost, task);
-         });
+  await_page(
+      scope.shard(), is_page_taken,
+      [&shard = scope.shard(), &service = session_.service(), has_commands = scope.has_commands(),
+       vhost = scope.vhost_name(), task = std::move(task)] {
+        if (!has_commands) return service.with_sessions(vhost, task);
+        submit(
+            shard, PermittedCommand::catching_up(),
+            [&service, vhost, task](const TopologyAnswer&) { service.with_sessions(vhost, task); });
+      });
 }
 
 void SessionHold::with_retained(std::function<void(RetainedStore&)> task) {

@@ -27,7 +27,9 @@ class SessionHold {
              const std::function<void(bool is_present)>& then);
   // Passes the record on for the last time, with the messages that the connection has not routed
   // yet. That waits until the connection's commands have ended. Does nothing without a claim.
-  void release(std::vector<MessageRef> unrouted);
+  // It also waits a moment for `is_page_taken`; see RetainedFeed::page_under_way().
+  void release(std::vector<MessageRef> unrouted,
+               const std::shared_ptr<std::atomic<bool>>& is_page_taken = {});
 
   // While this node stood still, the client may have gone on elsewhere, and its old messages would
   // overwrite newer ones. Returns false, and stops the parsing, until the claim is verified.

@@ -82,16 +82,12 @@ TEST(MqttTopicProperty, ASearchCostsAsMuchAsItFinds) {
 using KeyedMessages = std::map<QueuePosition, MessageRef>;
 using KeyedValues = std::map<std::string, std::string>;
 
-// A late value follows a tombstone that hides it.
-KeyedMessages random_keyed_log(std::mt19937_64& random, bool has_late_values) {
+KeyedMessages random_keyed_log(std::mt19937_64& random) {
   KeyedMessages log;
-  std::map<std::string, KeyVersion> tombstones;
   for (QueuePosition position = 0; position != 30; ++position) {
     const std::string key = std::to_string(random() % 5), value = std::to_string(position);
     KeyedRecord record{key, {random() % 3, random() % 2}};
-    if (random() % 3 != 0 && (has_late_values || record.version >= tombstones[key]))
-      record.value = value;
-    if (!record.value) tombstones[key] = std::max(tombstones[key], record.version);
+    if (random() % 3 != 0) record.value = value;
     log[position] = record.encode();
   }
   return log;
@@ -126,7 +122,7 @@ KeyedValues values_of(const KeyedIndex& index) {
 TEST(KeyedIndexProperty, TheOrderOfReadingDoesNotChangeTheWinners) {
   std::mt19937_64 random(test::seed_of_this_run());
   for (int round = 0; round != 100; ++round) {
-    const KeyedMessages log = random_keyed_log(random, true);
+    const KeyedMessages log = random_keyed_log(random);
     std::vector<std::pair<QueuePosition, MessageRef>> shuffled(log.begin(), log.end());
     std::shuffle(shuffled.begin(), shuffled.end(), random);
     KeyedIndex index(UINT64_MAX);
@@ -151,7 +147,7 @@ void remove_all_garbage(KeyedIndex& index, KeyedMessages& log) {
 TEST(KeyedIndexProperty, RemovingGarbageRevivesNoValue) {
   std::mt19937_64 random(test::seed_of_this_run());
   for (int round = 0; round != 100 && !HasFailure(); ++round) {
-    KeyedMessages log = random_keyed_log(random, false);
+    KeyedMessages log = random_keyed_log(random);
     // The last message always stays, and so does the garbage behind it.
     log.emplace(log.size(), KeyedRecord{"last", {}, "x"}.encode());
     KeyedIndex index(UINT64_MAX);
