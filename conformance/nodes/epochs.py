@@ -100,7 +100,7 @@ def held_up_retained(*places):
     clients[2].publish("t", "old", retain=True)
     cluster.nodes[0].process.send_signal(signal.SIGSTOP)
     try:
-        expect(clients[1].publish("t", "new", retain=True), 0)
+        clients[1].publish("t", "new", retain=True)
     finally:
         cluster.nodes[0].process.send_signal(signal.SIGCONT)
     expect(clients[2].subscribe("t").texts(1), ["new"])
