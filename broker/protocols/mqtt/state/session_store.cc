@@ -195,6 +195,9 @@ void SessionStore::claim(SessionClaim claim,
   if (claiming->claim.follows_pause) claiming->yields_from = earlier_epochs_.rbegin()[1];
   if (claiming->claim.is_abandoned) claiming->yields_from = earlier_epochs_.front();
   note_holder(*claiming);
+  const auto waited = (shard_.now() - claiming->claim.made_at) / std::chrono::milliseconds(1);
+  if (waited > 0)
+    claiming->seen_at -= std::min(claiming->seen_at, static_cast<std::uint64_t>(waited));
   try_claim(claiming);
   if (!claiming->then) return;
   shard_.run_after(std::chrono::milliseconds(kForClaim), [weak = std::weak_ptr(claiming)] {
@@ -234,7 +237,7 @@ void SessionStore::note_holder(Claiming& claiming) const {
 // While a claim is held up, as by a partition, its client may give up and connect to another node.
 // The claim cannot tell whether that connection is newer, and a refused client tries again.
 bool SessionStore::is_overtaken(const Claiming& claiming) const {
-  constexpr std::uint64_t kHeldUp = 1000;  // Milliseconds.
+  constexpr std::uint64_t kHeldUp = 400;  // Milliseconds.
   const KeyedIndex::Entry* entry = table_.entry_of(claiming.claim.client_id);
   if (entry && entry->version.epoch >= claiming.yields_from && claiming.version == KeyVersion{})
     return true;
@@ -336,6 +339,7 @@ void SessionStore::finish_claim(const ClaimPtr& claiming) {
   races_.end(client_id);
   // A displaced claim must not try again and close the winner, because any node that has read its
   // record may be closing its connection. So on_change() has closed it.
+  if (!wins && !has_won && claiming->claim.is_abandoned) return claiming->answer(std::nullopt);
   if (!wins) return has_won ? void() : try_claim(claiming);
   const bool was_wanted = is_wanted(*claiming);
   table_.holders[version.nonce] = {client_id, version.epoch, !claiming->grant.is_present};

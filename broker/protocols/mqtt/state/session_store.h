@@ -38,6 +38,7 @@ struct SessionClaim {
   // The CONNECT may have waited in its socket while the client has gone on elsewhere.
   bool follows_pause = false;
   bool is_abandoned = false;  // The client has left without a further packet.
+  Shard::Clock::time_point made_at = Shard::Clock::now();
 };
 struct SessionGrant {
   bool is_present = false;
