@@ -46,7 +46,7 @@ void ChunkRepairs::ask(const Repair& repair, NodeNumber node) {
 
 // If a replica with whole chunks has no messages, they may be settled. The repair then ends only in
 // on_time(), when this replica has learned that too, and does not report them as lost. The same
-// holds after a crash of all replicas, each of which may have deleted the file without having
+// holds after a crash of all replicas, each of which may have deleted some files without having
 // logged the commit.
 void ChunkRepairs::receive(NodeNumber from, const RepairPart& part, bool is_current) {
   const auto at = std::ranges::find_if(repairs_, [&](const Repair& repair) {
@@ -58,8 +58,8 @@ void ChunkRepairs::receive(NodeNumber from, const RepairPart& part, bool is_curr
   Source& source = at->sources.at(from);
   source = {part.next, source.is_whole && part.is_whole};
   if (part.messages) take(*at, part.messages);
-  const bool may_be_settled = at->removal == MessageRemoval::kByEntries && at->messages.empty() &&
-                              (at->is_whole() || !is_current);
+  const bool may_be_settled = at->removal == MessageRemoval::kByEntries &&
+                              (at->is_whole() ? at->messages.empty() : !is_current);
   if (at->has_every_position() || (at->has_heard_all() && !may_be_settled)) return finish(at);
   ask(*at, from);
 }

@@ -26,6 +26,9 @@ class CopiedQueue {
   // The messages are an unfinished copy from before a restart. The next begin_copy() discards them
   // if they have a gap.
   virtual void doubt_messages() = 0;
+  // Whether a message at these places of a lane is still in the queue. May take as long as a
+  // snapshot.
+  virtual bool has_any(QueueLevel level, PositionRange places) = 0;
   // After begin_copy(): the first missing position from `next` on, or in the whole queue.
   virtual QueuePosition lacks_from(std::optional<QueuePosition> next) = 0;
   virtual void copy(const Payload& messages) = 0;

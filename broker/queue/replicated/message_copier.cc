@@ -76,6 +76,12 @@ bool MessageCopier::is_beginning_of(std::string_view snapshot) {
   return true;
 }
 
+bool MessageCopier::has_any(QueueLevel level, PositionRange places) {
+  const std::vector<PositionRange> here = queue_.lanes().storage_of(level).positions();
+  const auto range = std::ranges::lower_bound(here, places.first, {}, &PositionRange::last);
+  return range != here.end() && range->first <= places.last;
+}
+
 // The lanes are sent one after the other, the highest first.
 QueuePosition MessageCopier::lacks_from(std::optional<QueuePosition> next) {
   if (!next) {

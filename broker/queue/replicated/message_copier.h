@@ -26,6 +26,7 @@ class MessageCopier final : public CopiedQueue {
   void copy(const Payload& messages) override;
   void end_copy() override;
   void doubt_messages() override { has_doubts_ = true; }
+  bool has_any(QueueLevel level, PositionRange places) override;
   void read_copy(const CopyRequest& request, CopyThen then) override;
   void read_slice(const BrowseCall& call, BrowseThen then) override;
 

@@ -468,7 +468,7 @@ void Replica::repair(QueueLevel level, PositionRange positions, const StorageErr
                "{} asks the other replicas for messages that it cannot read: {}", name,
                error.message);
   const bool is_damaged = error.code == StorageErrorCode::kCorrupt;
-  const auto finish = [this, name, error, is_damaged,
+  const auto finish = [this, name, error, is_damaged, level, positions,
                        then = std::move(then)](ChunkRepairs::Outcome outcome) {
     const bool is_deleted = outcome.is_whole && copied_.removal() == MessageRemoval::kByRetention;
     if (outcome.chunk ? !(outcome.is_whole || is_damaged) : !is_deleted) {
@@ -482,7 +482,7 @@ void Replica::repair(QueueLevel level, PositionRange positions, const StorageErr
       log::notice(log::Category::kStorage,
                   "{}: retention has deleted these messages on the other replicas", name);
     }
-    if (!outcome.is_whole) {
+    if (!outcome.is_whole && copied_.has_any(level, positions)) {
       log::error(log::Category::kStorage,
                  "{}: no replica has the rest of a chunk, so messages may be lost: {}", name,
                  error.message);

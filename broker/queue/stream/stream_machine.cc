@@ -50,6 +50,10 @@ void StreamMachine::restore(std::string_view snapshot) {
   }
 }
 
+bool StreamMachine::has_any(QueueLevel /*level*/, PositionRange places) {
+  return stream_.core().begin() <= places.last;
+}
+
 // ---- leadership ----
 
 QueuePosition StreamMachine::end(QueueLevel /*level*/) {

@@ -128,6 +128,17 @@ TEST_F(ChunkRepairsTest, SaysWhenOnlyAPartIsLeft) {
   EXPECT_FALSE(outcome_->is_whole);
 }
 
+TEST_F(ChunkRepairsTest, APartIsNotTakenForALossBeforeTheReplicaKnowsWhatIsSettled) {
+  is_current_ = false;
+  begin();
+  answer(2, damaged_before(20));
+  answer(3, damaged_before(12));
+  answer(3, slice_with({12}), 12);
+  EXPECT_FALSE(outcome_);
+  pass_time();
+  EXPECT_EQ(repaired(), Places{12});
+}
+
 TEST_F(ChunkRepairsTest, DoesNotWaitIfTheLocalDiskMayRecover) {
   begin(false);
   pass_time();
