@@ -81,6 +81,8 @@ class QueueJournal {
   virtual void write(const LaneId& lane, ChunkNumber number,
                      std::shared_ptr<const Chunk> chunk) = 0;
   virtual void read(const LaneId& lane, ChunkNumber number, const ChunkRef& place) = 0;
+  // The queue gets no answers to its write() and read() so far.
+  virtual void abandon_requests(QueueId /*queue*/) {}
   // Reads a chunk without paging it in. `then` is called on the shard's thread, and never after the
   // shard has ended.
   using ChunkThen = std::function<void(StorageResult<std::shared_ptr<const Chunk>>)>;

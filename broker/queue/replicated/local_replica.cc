@@ -7,9 +7,8 @@
 namespace coney {
 namespace {
 
-// For this many milliseconds, the disk's answers to a former replica could be mistaken for answers
-// to its successor.
-constexpr std::uint64_t kUntilAnswered = 10'000;
+// Milliseconds. A replica that has to leave again and again must not keep the shard busy.
+constexpr std::uint64_t kBetweenReplicas = 1000;
 
 }  // namespace
 
@@ -68,8 +67,8 @@ void LocalReplica::change_nodes(std::vector<MemberId> nodes, std::uint64_t boots
 void LocalReplica::join_if_wanted() {
   if (queue() || proxy_.is_being_deleted() || until_resigned_ != 0 || !is_wanted()) return;
   QueueHost& host = proxy_.host();
-  if (former_ && host.uptime() < left_at_ + kUntilAnswered) {
-    return host.wake_queue_at_uptime(proxy_.id(), left_at_ + kUntilAnswered);
+  if (former_ && host.uptime() < left_at_ + kBetweenReplicas) {
+    return host.wake_queue_at_uptime(proxy_.id(), left_at_ + kBetweenReplicas);
   }
   make(0);
   if (!is_ready_) return;
@@ -82,6 +81,7 @@ void LocalReplica::leave() {
   until_resigned_ = replica()->resign();
   former_ = std::exchange(current_, {}).queue;
   left_at_ = proxy_.host().uptime();
+  proxy_.journal().abandon_requests(proxy_.id());
 }
 
 void LocalReplica::on_time() {

@@ -396,6 +396,12 @@ void ShardStorage::read(const LaneId& lane, ChunkNumber number, const ChunkRef& 
   node_->segments().read(place, *this, remember(lane, number, place.length));
 }
 
+void ShardStorage::abandon_requests(QueueId queue) {
+  for (auto& [cookie, request] : requests_) {
+    if (request.lane.queue == queue) request.lane = {};
+  }
+}
+
 void ShardStorage::read_once(const ChunkRef& place, ChunkThen then) {
   const SegmentCookie cookie = remember({}, {}, place.length);
   requests_.at(cookie).then = std::move(then);

@@ -53,6 +53,7 @@ class ShardStorage final : public QueueJournal, public LogSink, public SegmentSi
   void release_delivery_slot(StoredQueueId queue) override { node_->delivery_map().release(queue); }
   void write(const LaneId& lane, ChunkNumber number, std::shared_ptr<const Chunk> chunk) override;
   void read(const LaneId& lane, ChunkNumber number, const ChunkRef& place) override;
+  void abandon_requests(QueueId queue) override;
   void read_once(const ChunkRef& place, ChunkThen then) override;
   // Publishers should wait (ShardConnections::wait_for_storage).
   bool begin_move(const std::shared_ptr<SegmentFile>& file) override;
