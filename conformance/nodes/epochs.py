@@ -85,6 +85,13 @@ def late_connect(first, second, _third):
     expect(first.connect("device", **LASTING).texts(1), ["kept"])
 
 
+@across_nodes(Place, "a CONNECT that reaches a node just after its pause takes the session over")
+def fresh_connect(first, second, _third):
+    with halted(1):
+        first.connect("device", **LASTING)
+    assert second.connect("device", **LASTING).connack.session_present
+
+
 @across_nodes(Place, "a subscriber with QoS 0 on a silent node gets no publisher refused")
 def silent_viewer(first, second, _third):
     client = first.connect("client").subscribe("t")

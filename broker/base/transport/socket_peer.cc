@@ -6,7 +6,19 @@
 #include <sys/ioctl.h>
 #include <sys/socket.h>
 
+#include <optional>
+
 namespace coney {
+namespace {
+
+std::optional<tcp_info> info_of(int socket) {
+  tcp_info info{};
+  socklen_t size = sizeof info;
+  if (::getsockopt(socket, IPPROTO_TCP, TCP_INFO, &info, &size) != 0) return std::nullopt;
+  return info;
+}
+
+}  // namespace
 
 bool peer_has_ended(int socket) {
   pollfd watched{.fd = socket, .events = POLLRDHUP, .revents = 0};  // POLLHUP and POLLERR always
@@ -20,10 +32,14 @@ bool has_unread_bytes(int socket) {
 
 // The end of the stream counts as a byte.
 bool has_sent_anything(int socket) {
-  tcp_info info{};
-  socklen_t size = sizeof info;
-  const bool known = ::getsockopt(socket, IPPROTO_TCP, TCP_INFO, &info, &size) == 0;
-  return !known || info.tcpi_bytes_received > 1;
+  const auto info = info_of(socket);
+  return !info || info->tcpi_bytes_received > 1;
+}
+
+std::chrono::milliseconds age_of_input(int socket) {
+  const auto info = info_of(socket);
+  return info ? std::chrono::milliseconds(info->tcpi_last_data_recv)
+              : std::chrono::milliseconds::max();
 }
 
 }  // namespace coney

@@ -166,6 +166,12 @@ bool MqttConnection::is_abandoned() {
          !has_unread_bytes(transport().fd());
 }
 
+bool MqttConnection::is_fresh() {
+  constexpr std::chrono::milliseconds kFresh{300};
+  return !has_input_behind_connect_ && !peer_has_ended(transport().fd()) &&
+         age_of_input(transport().fd()) < kFresh;
+}
+
 void MqttConnection::accept(bool session_present, std::string_view properties) {
   is_accepted_ = true;
   send(mqtt::connack(version(), Reason::kSuccess, session_present, properties));

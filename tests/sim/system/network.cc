@@ -216,6 +216,7 @@ void Socket::receive(const Segment& segment) {
   if (segment.kind == Segment::Kind::kReset) return fail(ECONNRESET);
   has_received_end_ = segment.kind == Segment::Kind::kEnd;
   received_ += has_received_end_ ? 1 : segment.bytes.size();
+  if (!has_received_end_) received_at_ = scheduler().now();
   inbox_ += segment.bytes;
   notify();
 }

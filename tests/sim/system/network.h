@@ -90,6 +90,7 @@ class Socket final : public Descriptor {
   int take_error() { return std::exchange(error_, 0); }
   std::size_t unread_bytes() const { return inbox_.size(); }
   std::uint64_t received_bytes() const { return received_; }
+  Time received_at() const { return received_at_; }
 
   // With this set, the socket fails two seconds after its peer's machine has lost power.
   bool keeps_alive = false;
@@ -125,6 +126,7 @@ class Socket final : public Descriptor {
   std::size_t bytes_in_flight_ = 0;
   std::string inbox_;
   std::uint64_t received_ = 0;
+  Time received_at_{};
   bool has_sent_end_ = false, has_received_end_ = false, is_silenced_ = false;
   bool was_full_ = false;  // A writer may be waiting for room.
   int error_ = 0;
