@@ -116,7 +116,8 @@ void Ledger::check_flag(Queue& queue, MessageId id, bool redelivered, Progress& 
 // a power loss, as a single node does.
 void Ledger::check_needless_flags(Queue& queue) const {
   constexpr std::uint64_t kConstant = 32, kPriorities = 3, kChangesOfLeader = 3;
-  if (queue.settings.type != QueueType::kQuorum || queue.was_single) return;
+  if (queue.settings.type != QueueType::kQuorum || (queue.was_single && world_.has_restarted))
+    return;
   const std::uint64_t changes = kChangesOfLeader * world_.disturbances;
   const std::uint64_t most =
       queue.consumer_credit + changes * kPriorities * (queue.consumer_credit + kConstant);
