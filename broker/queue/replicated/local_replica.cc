@@ -70,6 +70,7 @@ void LocalReplica::join_if_wanted() {
   if (former_ && host.uptime() < left_at_ + kBetweenReplicas) {
     return host.wake_queue_at_uptime(proxy_.id(), left_at_ + kBetweenReplicas);
   }
+  if (former_) proxy_.journal().abandon_requests(proxy_.id());
   make(0);
   if (!is_ready_) return;
   std::vector<RecoveredLane> nothing;
