@@ -137,7 +137,10 @@ void check_spares(World& world, const Spares& spares, const std::vector<Queue*>&
   try {
     check_restored(world, *spares.back(), expected);
     for (Queue* queue : queues) {
-      if (world.plan.has_streams && queue->is_stream())
+      // A step may have been declaring its own stream when the backup began.
+      const bool has_existed =
+          queue->name.starts_with("q") || !world.ledger.untouched(*queue, began).empty();
+      if (world.plan.has_streams && queue->is_stream() && has_existed)
         check_restored_stream(world, *spares.back(), *queue, began);
     }
   } catch (const Closed& closed) {
