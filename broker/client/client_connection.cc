@@ -416,4 +416,9 @@ void ClientConnection::report(std::vector<StatsEvent>& events) {
   channels_.visit([&events](ClientChannel& channel) { channel.report(events); });
 }
 
+std::chrono::milliseconds ClientConnection::input_delay() const {
+  constexpr std::chrono::milliseconds kResolution{20};
+  return std::max(age_of_input(transport().fd()).value_or(kResolution), kResolution) - kResolution;
+}
+
 }  // namespace coney

@@ -111,6 +111,10 @@ class ClientConnection : public ShardClient {
   // Closes the channel, or the connection if the error says so.
   void fail(ChannelNumber channel, ProtocolError error);
 
+  // How long the input that is being handled has at least waited on this machine. It asks the
+  // kernel.
+  std::chrono::milliseconds input_delay() const;
+
  protected:
   enum class State : std::uint8_t {
     kTlsHandshake,

@@ -3,6 +3,7 @@
 import pathlib
 import signal
 import sys
+import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
@@ -111,6 +112,19 @@ def held_up_retained(*places):
     finally:
         cluster.nodes[0].process.send_signal(signal.SIGCONT)
     expect(clients[2].subscribe("t").texts(1), ["new"])
+
+
+@across_nodes(Place, "a retained message that has waited at a halted node does not replace another client's later one")
+def late_retained(first, second, _third):
+    new, old = first.connect("new"), second.connect("old")
+    for client in (new, old):
+        client.publish("t", "first", retain=True)
+    with halted(1):
+        old.send("t", "stale", retain=True)
+        time.sleep(1)  # Nodes cannot tell the order of messages that arrive at nearly the same time.
+        new.publish("t", "new", retain=True)
+    old.end()
+    expect(new.subscribe("t").texts(1), ["new"])
 
 
 class Restored(Broker):

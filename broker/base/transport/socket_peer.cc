@@ -6,8 +6,6 @@
 #include <sys/ioctl.h>
 #include <sys/socket.h>
 
-#include <optional>
-
 namespace coney {
 namespace {
 
@@ -36,10 +34,10 @@ bool has_sent_anything(int socket) {
   return !info || info->tcpi_bytes_received > 1;
 }
 
-std::chrono::milliseconds age_of_input(int socket) {
+std::optional<std::chrono::milliseconds> age_of_input(int socket) {
   const auto info = info_of(socket);
-  return info ? std::chrono::milliseconds(info->tcpi_last_data_recv)
-              : std::chrono::milliseconds::max();
+  if (!info) return std::nullopt;
+  return std::chrono::milliseconds(info->tcpi_last_data_recv);
 }
 
 }  // namespace coney

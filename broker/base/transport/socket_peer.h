@@ -2,6 +2,7 @@
 // What a connected socket knows of its peer while nothing is read from it.
 
 #include <chrono>
+#include <optional>
 
 namespace coney {
 
@@ -10,7 +11,7 @@ bool peer_has_ended(int socket);
 bool has_unread_bytes(int socket);
 // Some byte has come since it connected. One that was broken off behind its first byte has not.
 bool has_sent_anything(int socket);
-// The time since the kernel has last received bytes, or the maximum if it does not tell.
-std::chrono::milliseconds age_of_input(int socket);
+// The time since the kernel has last received bytes, if it tells.
+std::optional<std::chrono::milliseconds> age_of_input(int socket);
 
 }  // namespace coney

@@ -169,7 +169,7 @@ bool MqttConnection::is_abandoned() {
 bool MqttConnection::is_fresh() {
   constexpr std::chrono::milliseconds kFresh{300};
   return !has_input_behind_connect_ && !peer_has_ended(transport().fd()) &&
-         age_of_input(transport().fd()) < kFresh;
+         age_of_input(transport().fd()).value_or(kFresh) < kFresh;
 }
 
 void MqttConnection::accept(bool session_present, std::string_view properties) {

@@ -14,6 +14,9 @@
 namespace coney {
 namespace {
 
+// The milliseconds after which a write counts as held up.
+constexpr std::uint64_t kHeldUp = 300;
+
 // A mark is a tombstone with this key, which is no topic.
 constexpr std::string_view kMarkKey = "#";
 // The limit for the waiting writes, and that for the waiting readers.
@@ -116,32 +119,48 @@ void KeyedLog::add(Write write) {
   begin_round();
 }
 
-void KeyedLog::write_newest(const KeyedRecord& record, std::function<void(bool)> then) {
+void KeyedLog::write_newest(const KeyedRecord& record, std::function<void(bool)> then,
+                            Arrival came_at) {
+  const auto waited = static_cast<std::uint64_t>(std::max<std::int64_t>(
+      came_at ? (shard_.now() - *came_at) / std::chrono::milliseconds(1) : 0, 0));
+  const bool is_late = waited >= kHeldUp;
   Write write{record.encode(), std::move(then), shard_.is_in_cluster() && may_stamp(),
               shard_.uptime()};
-  if (write.needs_stamp && is_loaded_) write.known_end = index_.end();
+  if (is_late) write.since -= std::min(waited, write.since);
+  if (write.needs_stamp && is_loaded_)
+    write.known_end = is_late ? end_at(write.since) : index_.end();
   add(std::move(write));
 }
 
-// Small errors of the estimate must not reorder this node's writes.
-std::uint64_t KeyedLog::leaders_time_at(std::uint64_t uptime) {
-  constexpr std::uint64_t kSmallError = 5000;
-  const std::uint64_t time = leaders_clock_.value_or(shard_.wall_time() - shard_.uptime()) + uptime;
-  if (time > last_time_ || time + kSmallError < last_time_) last_time_ = time;
-  return last_time_;
+QueuePosition KeyedLog::end_at(std::uint64_t uptime) const {
+  QueuePosition known = earlier_ends_.front().second;
+  for (const auto& [time, end] : earlier_ends_) {
+    if (time <= uptime) known = end;
+  }
+  return std::min(known, index_.end());
 }
 
-// A write that was held up yields to one that this node had not read then, and that began later.
+std::uint64_t KeyedLog::leaders_time_at(std::uint64_t uptime) {
+  return leaders_clock_.value_or(shard_.wall_time() - shard_.uptime()) + uptime;
+}
+
+// A write that was held up yields to another node's write that this node had not read then, and
+// that began later.
 void KeyedLog::stamp(Write& write) {
-  constexpr std::uint64_t kHeldUp = 1000;  // Milliseconds.
+  constexpr std::uint64_t kSmallError = 5000;  // Milliseconds.
   if (!std::exchange(write.needs_stamp, false)) return;
   const KeyedRecord record = KeyedRecord::decode(*write.message).value();
   const KeyVersion as_of_then{write.known_end, leaders_time_at(write.since)};
   const auto rival = index_.entries().find(record.key);
-  write.is_overtaken = shard_.uptime() >= write.since + kHeldUp &&
-                       rival != index_.entries().end() && rival->second.version > as_of_then &&
-                       rival->second.version.nonce > as_of_then.nonce;
-  last_stamp_ = std::max(last_stamp_, KeyVersion{index_.end(), as_of_then.nonce});
+  write.is_overtaken =
+      shard_.uptime() >= write.since + kHeldUp && rival != index_.entries().end() &&
+      rival->second.version > as_of_then && rival->second.version.nonce > as_of_then.nonce &&
+      !std::binary_search(own_stamps_.begin(), own_stamps_.end(), rival->second.version);
+  // Small errors of the estimate must not reorder this node's writes.
+  if (as_of_then.nonce > last_time_ || as_of_then.nonce + kSmallError < last_time_)
+    last_time_ = as_of_then.nonce;
+  last_stamp_ = std::max(last_stamp_, KeyVersion{index_.end(), last_time_});
+  if (own_stamps_.empty() || own_stamps_.back() < last_stamp_) own_stamps_.push_back(last_stamp_);
   write.message = record.encode(write.is_overtaken ? as_of_then : last_stamp_);
 }
 
@@ -196,6 +215,10 @@ void KeyedLog::tick() {
   constexpr std::uint64_t kPatience = 8000;  // Milliseconds; a login waits a little longer.
   has_failed_write_ = false;
   fetched_.clear();
+  std::shift_left(earlier_ends_.begin(), earlier_ends_.end(), 1);
+  earlier_ends_.back() = {shard_.uptime(), index_.end()};
+  while (!own_stamps_.empty() && own_stamps_.front().epoch < earlier_ends_.front().second)
+    own_stamps_.pop_front();
   const CatalogQueue* queue = find_queue();
   if (round_ && round_->queue.valid() && (!queue || queue->id != round_->queue)) end_round(false);
   if (round_ && shard_.uptime() > round_->began_at + kPatience) {
@@ -382,6 +405,7 @@ void KeyedLog::replace_index(KeyedIndex rebuilt) {
   is_loaded_ = true;
   first_live_epoch_ = index_.next_epoch();
   last_stamp_ = std::min(last_stamp_, KeyVersion{index_.end(), last_stamp_.nonce});
+  while (!own_stamps_.empty() && own_stamps_.back() > last_stamp_) own_stamps_.pop_back();
   ++rebuilds_;
   ++marks_;
   fetched_.clear();

@@ -7,6 +7,7 @@
 // The log works in rounds, one at a time: it publishes all waiting changes, and then reads up to
 // the queue's end. So concurrent callers share the commits. Used on one shard, in a shared_ptr.
 
+#include <array>
 #include <atomic>
 #include <cstdint>
 #include <functional>
@@ -65,7 +66,9 @@ class KeyedLog : public std::enable_shared_from_this<KeyedLog> {
   // The same for a change without a version, which is to replace all that was stored before this
   // call. `then` gets false if the change was held up, as by a partition, and a change that may be
   // newer has won.
-  void write_newest(const KeyedRecord& record, std::function<void(bool)> then);
+  using Arrival = std::optional<Shard::Clock::time_point>;  // At this machine; unset is now.
+  void write_newest(const KeyedRecord& record, std::function<void(bool)> then,
+                    Arrival came_at = {});
   // Removes the present value of a topic, and none that replaces it.
   void remove_as_known(std::string_view topic);
   // As write(), for a change that need not outlive this process. Outside a cluster, it stays off
@@ -124,6 +127,7 @@ class KeyedLog : public std::enable_shared_from_this<KeyedLog> {
   bool has_news() const;
   bool may_stamp() const;
   void stamp(Write& write);
+  QueuePosition end_at(std::uint64_t uptime) const;
   std::uint64_t leaders_time_at(std::uint64_t uptime);
   void on_declared(const TopologyAnswer& answer);
   void on_published(const PublishAnswer& answer);
@@ -153,6 +157,9 @@ class KeyedLog : public std::enable_shared_from_this<KeyedLog> {
   std::uint64_t first_live_epoch_ = 0;
   std::optional<std::uint64_t> leaders_clock_;  // Its time minus this shard's uptime.
   KeyVersion last_stamp_;
+  // The uptime and the log's end at the last ticks, and this node's stamps since. Both ascend.
+  std::array<std::pair<std::uint64_t, QueuePosition>, 4> earlier_ends_{};
+  Fifo<KeyVersion> own_stamps_;
   std::uint64_t last_time_ = 0;
 
   // The last chunks that fetch() has read, until a tick.

@@ -22,19 +22,27 @@ RetainedStore::RetainedStore(Shard& shard, const std::string& vhost)
 
 // ---- the answers to publishers ----
 
-void RetainedStore::put(const std::string& topic, const MessageRef& message, Stored then) {
-  put_will(topic, message, [this, then = std::move(then)](bool has_won) {
-    shard_.run_later([then, has_won] { then(has_won); });
-  });
+void RetainedStore::put(const std::string& topic, const MessageRef& message, Stored then,
+                        KeyedLog::Arrival came_at) {
+  put_will(
+      topic, message,
+      [this, then = std::move(then)](bool has_won) {
+        shard_.run_later([then, has_won] { then(has_won); });
+      },
+      came_at);
 }
 
-void RetainedStore::put_will(const std::string& topic, const MessageRef& message, Stored then) {
+void RetainedStore::put_will(const std::string& topic, const MessageRef& message, Stored then,
+                             KeyedLog::Arrival came_at) {
   puts_.push_back({std::move(then), shard_.uptime()});
-  write(topic, message, [this, &waiting = puts_.back()](bool has_won) {
-    waiting.has_won = has_won;
-    waiting.marks = shard_.is_in_cluster() ? log_->marks() : 0;
-    answer_puts();
-  });
+  write(
+      topic, message,
+      [this, &waiting = puts_.back()](bool has_won) {
+        waiting.has_won = has_won;
+        waiting.marks = shard_.is_in_cluster() ? log_->marks() : 0;
+        answer_puts();
+      },
+      came_at);
 }
 
 void RetainedStore::after_puts(std::function<void()> then) {
@@ -80,23 +88,29 @@ void RetainedStore::update_catalog() {
 
 // ---- changes ----
 
-void RetainedStore::write(const std::string& topic, const MessageRef& message, Stored then) {
-  if (!message || message->body().empty()) return log_->write_newest({topic}, std::move(then));
+void RetainedStore::write(const std::string& topic, const MessageRef& message, Stored then,
+                          KeyedLog::Arrival came_at) {
+  if (!message || message->body().empty())
+    return log_->write_newest({topic}, std::move(then), came_at);
   if (!has_room(topic, message->size())) {
     ++refused_;
     last_refused_ = topic;
     if (!log_->index().find(topic) && !coming_.contains(topic)) return then(true);
-    return log_->write_newest({topic}, std::move(then));  // The old message is out of date.
+    return log_->write_newest({topic}, std::move(then),
+                              came_at);  // The old message is out of date.
   }
   const MessageRef by_leaders_clock = with_later_expiry(message, log_->clock_difference());
   const StoredMessage stored(*by_leaders_clock);
   const std::string value = std::string(stored.prefix()).append(stored.data());
   if (!log_->index().find(topic) && coming_.try_emplace(topic, value.size()).second)
     coming_bytes_ += value.size();
-  log_->write_newest({topic, {}, value}, [this, topic, then = std::move(then)](bool has_won) {
-    if (const auto came = coming_.extract(topic)) coming_bytes_ -= came.mapped();
-    then(has_won);
-  });
+  log_->write_newest(
+      {topic, {}, value},
+      [this, topic, then = std::move(then)](bool has_won) {
+        if (const auto came = coming_.extract(topic)) coming_bytes_ -= came.mapped();
+        then(has_won);
+      },
+      came_at);
 }
 
 bool RetainedStore::has_room(const std::string& topic, std::uint64_t size) const {

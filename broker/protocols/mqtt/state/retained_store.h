@@ -32,10 +32,12 @@ class RetainedStore : public std::enable_shared_from_this<RetainedStore> {
   // may be routed, which may take for ever. These calls are in order, and are as in
   // KeyedLog::write_newest().
   using Stored = std::function<void(bool)>;
-  void put(const std::string& topic, const MessageRef& message, Stored then);
+  void put(const std::string& topic, const MessageRef& message, Stored then,
+           KeyedLog::Arrival came_at = {});
   // The same for a caller that routes on this shard. Its mail leaves before a later put() is
   // answered, so the client's next message cannot overtake the will.
-  void put_will(const std::string& topic, const MessageRef& message, Stored then);
+  void put_will(const std::string& topic, const MessageRef& message, Stored then,
+                KeyedLog::Arrival came_at = {});
   // Calls `then` behind those of all put() so far, or once the store has been stuck for five
   // seconds.
   void after_puts(std::function<void()> then);
@@ -60,7 +62,8 @@ class RetainedStore : public std::enable_shared_from_this<RetainedStore> {
     std::uint64_t puts = 0;  // It waits until so many have been answered.
   };
 
-  void write(const std::string& topic, const MessageRef& message, Stored then);
+  void write(const std::string& topic, const MessageRef& message, Stored then,
+             KeyedLog::Arrival came_at);
   void answer_puts();
   void answer_followers();
   void update_catalog();
