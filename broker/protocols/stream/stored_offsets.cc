@@ -1,6 +1,7 @@
 #include "broker/protocols/stream/stored_offsets.h"
 
 #include "broker/access/rules/super_streams.h"
+#include "broker/client/client_connection.h"
 #include "broker/protocols/stream/stream_lookup.h"
 #include "broker/shard/shard_connections.h"
 
@@ -17,8 +18,13 @@ void StoredOffsets::store(const StoreOffset& request) {
     return client_.fail(channel_error(ReplyCode::kPreconditionFailed, "its name is too long"));
   const auto at =
       offsets_.try_emplace({std::string(request.stream), std::string(request.name)}).first;
-  at->second = {stream->stored_id, request.offset, true, at->second.calls,
-                client_.shard().now() - client_.shard().connections().recent_pause()};
+  at->second = {stream->stored_id,
+                request.offset,
+                true,
+                at->second.calls,
+                client_.shard().now() - client_.connection().input_delay(),
+                client_.shard().connections().recent_pause() > coney::StoreOffset::kDelayedAfter,
+                at->second.sent};
   if (at->second.calls == 0) send(at);
 }
 
@@ -32,13 +38,26 @@ StoredOffsets::ByNames::iterator StoredOffsets::send(ByNames::iterator offset) {
     state.is_unsent = false;
     ++state.calls;
     coney::StoreOffset call{name, state.value, coney::StoreOffset::Urgency::kPrompt};
-    if (client_.shard().now() > state.came_at + coney::StoreOffset::kDelayedAfter)
-      call.note_delay();
-    calls_.ask(stream->id, {std::move(call)}, [this, offset](const QueueAnswer& answer) {
-      take_answer(offset, answer.status == QueueStatus::kOk);
-    });
+    const auto waited = client_.shard().now() - state.came_at;
+    if (state.follows_pause || waited > coney::StoreOffset::kDelayedAfter) call.note_delay();
+    call.came_at = client_.shard().wall_time() -
+                   static_cast<std::uint64_t>(waited / std::chrono::milliseconds(1));
+    if (const auto known = known_.find(offset->first); known != known_.end())
+      call.known = known->second;
+    if (state.calls > 1) call.known = std::max(call.known, std::optional(state.sent));
+    state.sent = state.value;
+    calls_.ask(stream->id, {std::move(call)},
+               [this, offset, value = state.value](const QueueAnswer& answer) {
+                 if (answer.status == QueueStatus::kOk) note_known(offset->first, value);
+                 take_answer(offset, answer.status == QueueStatus::kOk);
+               });
   }
   return state.is_unsent || state.calls != 0 ? std::next(offset) : offsets_.erase(offset);
+}
+
+void StoredOffsets::note_known(const Names& names, std::uint64_t offset) {
+  if (known_.size() == kMostNames && !known_.contains(names)) known_.erase(known_.begin());
+  known_[names] = offset;
 }
 
 void StoredOffsets::take_answer(ByNames::iterator offset, bool is_stored) {

@@ -18,6 +18,8 @@ struct StoreOffset;
 
 class StoredOffsets {
  public:
+  using Names = std::pair<std::string, std::string>;  // Stream, then name.
+
   // The arguments outlive it.
   StoredOffsets(ClientScope& client, BackgroundCalls& calls, StreamUses& uses)
       : client_(client), calls_(calls), uses_(uses) {}
@@ -25,6 +27,8 @@ class StoredOffsets {
   // The next StoreOffset has to wait for answers.
   bool is_full() const { return offsets_.size() >= kMostNames; }
   void store(const StoreOffset& request);
+  // The client knows this offset, so a lower one that follows is meant to rewind it.
+  void note_known(const Names& names, std::uint64_t offset);
   // Sends what waits, so that the stream has it before the connection's next call.
   void send_all_of(std::string_view stream);
   void send_all();
@@ -40,8 +44,10 @@ class StoredOffsets {
     bool is_unsent = false;
     std::uint32_t calls = 0;  // That have no answer yet.
     Shard::Clock::time_point came_at{};
+    bool follows_pause = false;
+    std::uint64_t sent = 0;  // The value of the last call.
   };
-  using ByNames = std::map<std::pair<std::string, std::string>, Offset>;  // Stream, then name.
+  using ByNames = std::map<Names, Offset>;
 
   // Returns the next offset, because it forgets this one if it has nothing more to do.
   ByNames::iterator send(ByNames::iterator offset);
@@ -51,6 +57,7 @@ class StoredOffsets {
   BackgroundCalls& calls_;
   StreamUses& uses_;
   ByNames offsets_;
+  std::map<Names, std::uint64_t> known_;  // At most kMostNames.
 };
 
 }  // namespace coney::stream_protocol

@@ -40,8 +40,10 @@ void StreamQueries::offset(const QueryOffset& request) {
   if (!stream) return;
   offsets_.send_all_of(request.stream);
   ask_stream(client_, *stream, {QueryTracked{Tracked::kOffset, tracked_name(request.name)}},
-             [this](const StreamAnswer& answer) {
+             [this, names = StoredOffsets::Names(request.stream, tracked_name(request.name))](
+                 const StreamAnswer& answer) {
                if (!answer.value) return wire_.reply(Code::kNoOffset);
+               offsets_.note_known(names, *answer.value);
                wire_.reply(QueryOffsetAnswer{.value = *answer.value});
              });
 }

@@ -47,14 +47,16 @@ struct ClaimName {
 };
 // Is answered when the change is as safe as a confirmed message. `value` is the offset before it.
 struct StoreOffset {
-  // A client gets no answer, and may have a successor by the time a delayed call arrives. So such a
-  // call never lowers the offset.
+  // A client gets no answer, and may have a successor by the time a delayed call arrives. See
+  // LateOffsets.
   enum class Urgency : std::uint8_t { kAwaited, kPrompt, kDelayed };
   static constexpr std::chrono::seconds kDelayedAfter{1};
 
   std::string name;                       // At most StreamTracking::kLongestName bytes.
   std::optional<std::uint64_t> offset{};  // Without one, the name is forgotten.
   Urgency urgency = Urgency::kAwaited;
+  std::uint64_t came_at = 0;             // By the wall clock of the client's node. 0 is unknown.
+  std::optional<std::uint64_t> known{};  // What the connection has last stored or queried.
 
   void note_delay() {
     if (urgency == Urgency::kPrompt) urgency = Urgency::kDelayed;

@@ -13,6 +13,7 @@
 #include "broker/queue/interfaces/lifetime.h"
 #include "broker/queue/replicated/replica_queue.h"
 #include "broker/queue/stream/consumer_groups.h"
+#include "broker/queue/stream/late_offsets.h"
 #include "broker/queue/stream/run_pages.h"
 #include "broker/queue/stream/run_publisher.h"
 #include "broker/queue/stream/stream_core.h"
@@ -152,6 +153,7 @@ class StreamQueue final : public Queue, public StoredQueue, private StreamSink {
   const QueuePosition initial_offset_;
   WaitingReads reads_{*this};
   ConsumerGroups groups_;
+  LateOffsets late_offsets_;
   std::uint64_t groups_paused_until_ = 0;  // By QueueHost::uptime().
   std::size_t readers_ = 0;                // The subscriptions of StreamReaders.
   Lifetime lifetime_;

@@ -55,8 +55,7 @@ std::optional<QueueAnswer> StreamQueue::answer(const ClaimName& call, QueueCalle
 }
 
 std::optional<QueueAnswer> StreamQueue::answer(const StoreOffset& call, QueueCaller&& caller) {
-  if (call.urgency == StoreOffset::Urgency::kDelayed &&
-      call.offset < core_.tracking().find(Tracked::kOffset, call.name))
+  if (!late_offsets_.admits(call, core_.tracking().find(Tracked::kOffset, call.name)))
     return answer(QueryTracked{Tracked::kOffset, call.name}, std::move(caller));
   const TrackOperation operation{Tracked::kOffset, call.name, call.offset};
   const QueueAnswer stored =
