@@ -4,6 +4,8 @@
 #include <cassert>
 #include <type_traits>
 
+#include "protocols/amqp10/terminus.h"
+
 namespace coney {
 namespace {
 
@@ -239,6 +241,8 @@ void Amqp10Client::on(const amqp10::Attach& attach) {
     if (step_ == Step::kAttach && link->is_attached()) step_ = Step::kLinked;
     has_linked_ = has_linked_ || step_ == Step::kLinked;
   };
+  if (const auto source = amqp10::decode<amqp10::Source>(attach.source))
+    has_filter_ = source->filter.items().left() != 0;
   attach.role == amqp10::kReceiver ? answer(sender_) : answer(receiver_);
   continue_declaration();
 }

@@ -33,6 +33,7 @@ class Amqp10Client final : public BridgeSession, private SessionListener {
   void consume(const BridgeRoute& route, std::uint64_t most) override;
   void stop_consuming(const BridgeRoute& route, bool for_good) override;
   void acknowledge(DeliveryTag tag, bool multiple) override;
+  bool heeds_start() const override { return has_filter_; }
 
   // Returns all messages to the source. Once the client is idle again, it may link_to() another
   // one.
@@ -101,6 +102,7 @@ class Amqp10Client final : public BridgeSession, private SessionListener {
   PublishSequence published_ = 0;
   bool offers_management_ = false, has_declared_ = false, has_linked_ = false,
        leaves_for_good_ = false;
+  bool has_filter_ = false;  // The server has applied a filter to the source.
 };
 
 }  // namespace coney

@@ -160,10 +160,9 @@ void Bridge::consume(Clock::time_point now) {
 void Bridge::store_place(Clock::time_point now, bool is_last) {
   const std::optional<std::string> value = place_.take_change(now, is_last);
   plan_.stream_place = ends_for_good_ ? "" : place_.stored();
-  if (!value && !(ends_for_good_ && !place_.stored().empty())) return;
-  const std::string name = StreamPlace::parameter_of(plan_, context_.server.config);
-  context_.server.topology->submit({}, ends_for_good_ ? TopologyCommand(DeleteGlobalParameter{name})
-                                                      : PutGlobalParameter{{name, value.value()}});
+  if (!value || ends_for_good_) return;
+  context_.server.topology->submit(
+      {}, PutGlobalParameter{{StreamPlace::parameter_of(plan_, context_.server.config), *value}});
 }
 
 // ---- messages ----
@@ -178,8 +177,9 @@ void Bridge::on_delivery(DeliveryTag tag, bool redelivered, MessageRef message) 
   if (verdict == kBeginsEarlier)
     return source_.session()->fail(
         "the source is a stream, and is read from the shovel's beginning");
-  transit_.add(tag,
-               verdict == kHasArrived ? MessageRef() : convert(std::move(message), redelivered));
+  transit_.add(tag, verdict == kHasArrived && source_.session()->heeds_start()
+                        ? MessageRef()
+                        : convert(std::move(message), redelivered));
 }
 
 void Bridge::on_confirm(PublishSequence sequence, bool multiple, bool accepted) {

@@ -214,6 +214,7 @@ BridgePlans plan_bridges(const Catalog& catalog, const Config& config) {
   }
   if (const auto move = moving::MoveOrder::in(catalog)) planner.add_move(move);
   for (auto& [id, plan] : planner.plans.by_id) {
+    if (plan.kind != BridgeKind::kShovel) continue;
     const auto place = catalog.global_parameters().find(StreamPlace::parameter_of(plan, config));
     if (place != catalog.global_parameters().end()) plan.stream_place = place->second->value;
     plan.local_stream = local_stream_of(catalog, plan);

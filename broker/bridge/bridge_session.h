@@ -76,6 +76,8 @@ class BridgeSession {
   // the source need not keep a subscription.
   virtual void stop_consuming(const BridgeRoute& route, bool /*for_good*/) { consume(route, 0); }
   virtual void acknowledge(DeliveryTag tag, bool multiple) = 0;
+  // The source has begun at x-stream-offset. Over AMQP 1.0, an ordinary queue ignores that.
+  virtual bool heeds_start() const { return true; }
 
   // ---- at a destination; REQUIRES: it has been idle ----
   // The server has announced that it lacks memory or disk space.

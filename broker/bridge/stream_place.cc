@@ -44,8 +44,10 @@ std::uint32_t checksum_of_source(const BridgePlan& plan) {
   for (const char* key : {"src-queue", "src-address"}) settings += plan.text(key).value_or("");
   if (const amqp::Value* start = arguments.find(kOffsetKey);
       start && *start != amqp::Value::text("next")) {
-    for (const char* key : {"dest-queue", "dest-exchange", "dest-address"})
-      settings += plan.text(key).value_or("");
+    for (const char* key : {"dest-queue", "dest-exchange", "dest-exchange-key", "dest-address"})
+      settings += plan.text(key).value_or("") + '\0';
+    for (const AmqpUri& uri : uris_in(plan.definition, "dest-"))
+      settings += fmt::format(" {}:{}/{}", uri.host, uri.port, uri.vhost);
   }
   return crc32c(settings);
 }
@@ -59,7 +61,8 @@ bool has_source_of_unknown_type(const BridgePlan& plan) {
 }  // namespace
 
 std::string StreamPlace::parameter_of(const BridgePlan& plan, const Config& config) {
-  return std::string(kStreamPlacePrefix) + plan.id() + (plan.vhost.empty() ? config.node_name : "");
+  return stream_place_parameter(
+      plan.vhost, plan.vhost.empty() ? plan.name + " " + config.node_name : plan.name);
 }
 
 StreamPlace::StreamPlace(const BridgePlan& plan, std::uint64_t date)
@@ -72,9 +75,9 @@ StreamPlace::StreamPlace(const BridgePlan& plan, std::uint64_t date)
   std::istringstream words(stored_);
   std::uint32_t source = 0;
   std::uint64_t end = 0;
-  if (Mark mark;
-      words.ignore() >> source >> mark.date >> end >> mark.checksum >> mark.has_arrived &&
-      source == source_) {
+  if (Mark mark; words.ignore() >> source >> mark.date >> end >> mark.checksum >>
+                     mark.has_arrived >> mark.stream &&
+                 source == source_) {
     if (end != 0) mark.offset = end - 1;
     place_ = mark;
     is_stream_ = is_stream_ || mark.date == 0;
@@ -110,19 +113,20 @@ StreamPlace::Verdict StreamPlace::take(DeliveryTag tag, const Message& message,
   const auto offset = may_be_stream_ && tag != 0 ? offset_in(message) : std::nullopt;
   if (!offset || *offset < 0) return Verdict::kForward;
   if (!std::exchange(is_stream_, true) && place_ && !is_new_) return Verdict::kBeginsEarlier;
-  const std::uint32_t checksum =
-      crc32c(message.header()) ^ crc32c(message.body()) ^ static_cast<std::uint32_t>(stream);
-  const Mark mark{0, static_cast<std::uint64_t>(*offset), checksum, false, tag};
+  const std::uint32_t checksum = crc32c(message.header()) ^ crc32c(message.body());
+  const Mark mark{0,   static_cast<std::uint64_t>(*offset), checksum, false,
+                  tag, static_cast<std::uint64_t>(stream)};
   if (!place_ || !place_->offset) {
     place_ = mark;
     next_store_ = {};
   } else if (is_first && mark.offset <= place_->offset) {
-    if (mark.offset != place_->offset || mark.checksum != place_->checksum) {
+    const bool is_replaced =
+        mark.stream != 0 && place_->stream != 0 && mark.stream != place_->stream;
+    if (is_replaced || mark.offset != place_->offset || mark.checksum != place_->checksum) {
       place_ = Mark{};
       return Verdict::kIsOfOtherHistory;
     }
-    // Over AMQP 1.0 an ordinary queue ignores the start, so this may be another message.
-    if (place_->has_arrived && !message.header().empty()) return Verdict::kHasArrived;
+    if (place_->has_arrived) return Verdict::kHasArrived;
   }
   open_.push_back(mark);
   return Verdict::kForward;
@@ -148,9 +152,9 @@ std::optional<std::string> StreamPlace::take_change(Time now, bool is_last) {
   constexpr std::chrono::seconds kBetweenStores{5};
   if (!place_ || (now < next_store_ && !is_last)) return std::nullopt;
   next_store_ = now + kBetweenStores;
-  std::string value =
-      fmt::format(R"("{} {} {} {} {:d}")", source_, place_->date,
-                  place_->offset ? *place_->offset + 1 : 0, place_->checksum, place_->has_arrived);
+  std::string value = fmt::format(R"("{} {} {} {} {:d} {}")", source_, place_->date,
+                                  place_->offset ? *place_->offset + 1 : 0, place_->checksum,
+                                  place_->has_arrived, place_->stream);
   if (std::exchange(stored_, value) == value) return std::nullopt;
   return value;
 }

@@ -52,6 +52,7 @@ class StreamPlace {
     std::uint32_t checksum = 0;
     bool has_arrived = false;
     DeliveryTag tag = 0;
+    std::uint64_t stream = 0;  // See BridgePlan::local_stream.
   };
 
   const std::uint32_t source_;  // A checksum of the settings that the place belongs to.

@@ -8,6 +8,7 @@
 #include "broker/model/arguments/erlang_term.h"
 #include "broker/model/arguments/queue_type.h"
 #include "broker/model/policy/policy_check.h"
+#include "broker/topology/definitions/secret_parameters.h"
 #include "broker/topology/definitions_import.h"
 #include "broker/topology/parameter_component.h"
 
@@ -119,6 +120,7 @@ class Administration {
                          "' because it is protected from deletion",
                      command.name);
     }
+    for (const auto& [key, parameter] : vhost->parameters) forget_progress(*parameter);
     state_.apply(VhostRemoved{command.name});
     return done(true);
   }
@@ -281,6 +283,7 @@ class Administration {
     if (!vhost->parameters.contains({command.component, command.name})) {
       return unknown_name(command.name);
     }
+    forget_progress(*vhost->parameters.at({command.component, command.name}));
     state_.apply(ParameterRemoved{command.vhost, command.component, command.name});
     return done(true);
   }
@@ -290,6 +293,8 @@ class Administration {
     json::parse(command.record.value, code);
     if (code) return refused(Kind::kInvalid, "the value is not JSON: " + code.message());
     const bool existed = catalog_.global_parameters().contains(command.record.name);
+    if (!existed && is_progress_parameter(command.record.name) && !has_shovel(command.record.name))
+      return unknown_name(command.record.name);
     state_.apply(GlobalParameterPut{share(command.record)});
     return done(existed);
   }
@@ -317,6 +322,21 @@ class Administration {
     edit(record);
     state_.apply(UserPut{share(std::move(record))});
     return done(true);
+  }
+
+  // A later shovel with the same name must not inherit the place in its stream.
+  void forget_progress(const ParameterRecord& parameter) {
+    if (parameter.component == "shovel")
+      (*this)(DeleteGlobalParameter{stream_place_parameter(parameter.vhost, parameter.name)});
+  }
+
+  bool has_shovel(const std::string& place) const {
+    for (const auto& [name, vhost] : catalog_.vhosts()) {
+      const std::string prefix = stream_place_parameter(vhost->record->name, "");
+      if (place.starts_with(prefix))
+        return vhost->parameters.contains({"shovel", place.substr(prefix.size())});
+    }
+    return place.starts_with(stream_place_parameter("", ""));
   }
 
   static bool has_limits(const VhostRecord& vhost) {

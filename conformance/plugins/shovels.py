@@ -56,6 +56,16 @@ def from_stream():
         expect(sorted(set(s.numbers(destination, 20))), list(range(20)))
 
 
+@check("a shovel that reads a stream from its beginning does so again for another destination")
+def from_beginning():
+    with Stage(coney()) as s:
+        source, destination = s.queue(arguments=STREAM), s.queue()
+        s.fill(source, range(5))
+        for count, uri in ((5, "amqp://"), (10, s.target.uri())):
+            shovel(s, source, destination, dest_uri=uri, src_consumer_args={"x-stream-offset": "first"})
+            until("the messages", lambda count=count: s.count(destination) == count)
+
+
 @check("a shovel between exchanges sets key, properties and headers, and carries a large body")
 def exchanges():
     with Stage(coney()) as s:

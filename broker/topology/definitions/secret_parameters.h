@@ -21,8 +21,13 @@ inline std::string copied_stream_parameter(const std::string& vhost, const std::
          stream;
 }
 
-// The id of a shovel or federation link follows; see bridge/stream_place.h.
+// See bridge/stream_place.h.
 inline constexpr std::string_view kStreamPlacePrefix = "coney.stream_place.";
+// The vhost of a static shovel is empty.
+inline std::string stream_place_parameter(const std::string& vhost, const std::string& shovel) {
+  return std::string(kStreamPlacePrefix) + std::to_string(vhost.size()) + "." + vhost + "." +
+         shovel;
+}
 
 // Each restore gives it a new random number. Clients may know a history that the backup lacks.
 inline constexpr std::string_view kHistoryParameter = "coney.restored_history";

@@ -56,6 +56,12 @@ TEST_F(StreamPlaceTest, AnEqualMessageDoesNotHideThatTheStreamWasReplaced) {
   EXPECT_EQ(deliver(place, 5), Verdict::kIsOfOtherHistory);
 }
 
+TEST_F(StreamPlaceTest, KnowsItsStreamAlsoThroughASocket) {
+  plan_.local_stream = {};
+  StreamPlace place = resumed();
+  EXPECT_EQ(deliver(place, 5), Verdict::kHasArrived);
+}
+
 TEST_F(StreamPlaceTest, GoesOnIfRetentionHasDeletedThePlace) {
   StreamPlace place = resumed();
   EXPECT_EQ(deliver(place, 9), Verdict::kForward);
