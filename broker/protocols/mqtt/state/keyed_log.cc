@@ -15,7 +15,7 @@ namespace coney {
 namespace {
 
 // The milliseconds after which a write counts as held up.
-constexpr std::uint64_t kHeldUp = 300;
+constexpr std::uint64_t kWriteHeldUp = 300;
 
 // A mark is a tombstone with this key, which is no topic.
 constexpr std::string_view kMarkKey = "#";
@@ -123,7 +123,7 @@ void KeyedLog::write_newest(const KeyedRecord& record, std::function<void(bool)>
                             Arrival came_at) {
   const auto waited = static_cast<std::uint64_t>(std::max<std::int64_t>(
       came_at ? (shard_.now() - *came_at) / std::chrono::milliseconds(1) : 0, 0));
-  const bool is_late = waited >= kHeldUp;
+  const bool is_late = waited >= kWriteHeldUp;
   Write write{record.encode(), std::move(then), shard_.is_in_cluster() && may_stamp(),
               shard_.uptime()};
   if (is_late) write.since -= std::min(waited, write.since);
@@ -153,7 +153,7 @@ void KeyedLog::stamp(Write& write) {
   const KeyVersion as_of_then{write.known_end, leaders_time_at(write.since)};
   const auto rival = index_.entries().find(record.key);
   write.is_overtaken =
-      shard_.uptime() >= write.since + kHeldUp && rival != index_.entries().end() &&
+      shard_.uptime() >= write.since + kWriteHeldUp && rival != index_.entries().end() &&
       rival->second.version > as_of_then && rival->second.version.nonce > as_of_then.nonce &&
       !std::binary_search(own_stamps_.begin(), own_stamps_.end(), rival->second.version);
   // Small errors of the estimate must not reorder this node's writes.
