@@ -15,6 +15,9 @@ void QueueLanes::join(QueueReplication& replication) {
     letters->start_over();
   }
   for (LaneStorage& lane : storages_) lane.storage->join(replication);
+  // Otherwise a snapshot would omit the end of an empty lane, and another leader would use its
+  // positions again.
+  if (pending_letters()) storage_of(PendingLetters::kLevel);
 }
 
 MessageLane& QueueLanes::lane_of(QueueLevel level) {

@@ -422,6 +422,31 @@ TEST_F(QueueProxyTest, AQueueInUseGoesOnWithItsClientsWhenOthersGetIt) {
   EXPECT_EQ(ask(2, GetCall{.no_ack = true}).delivery->message->body(), "b");
 }
 
+TEST_F(QueueProxyTest, AQueueThatHadDeadLettersBeforeItsReplicasKeepsThoseOfAnotherLeader) {
+  for (std::size_t n = 1; n <= kNodes; ++n) {
+    nodes_[n] = std::make_unique<Node>(n, wire_, 1);
+    node(n).settings->dead_letter_at_least_once = true;
+    node(n).settings->overflow = Overflow::kRejectPublish;
+  }
+  Node& home = node(1);
+  auto restarted = std::make_unique<MessageQueue>(home.host, home.journal, Node::kQueue,
+                                                  queue_record("q"), home.settings, Node::kStored);
+  std::vector<RecoveredLane> lanes(1);
+  lanes[0].level = PendingLetters::kLevel;
+  lanes[0].queue.next_position = 5;
+  restarted->restore(lanes, {});
+  home.put_proxy(MessageReplica::take_over(std::move(restarted), home.place));
+  for (const std::size_t other : {2, 3}) node(other).queue->bootstrap();
+  wait(3000);
+  transfer_to(2);
+  publish(2, "a");
+  consume(2);
+  node(2).queue->settle(node(2).host.delivered.at(0).position, 1, Settlement::kReject, false);
+  wait(500);
+  transfer_to(1);
+  EXPECT_FALSE(home.host.letters.empty());
+}
+
 TEST_F(QueueProxyTest, DeadLettersAreSentByTheLeaderAlone) {
   publish(2, "a");
   consume(3);
