@@ -178,6 +178,11 @@ Shard::Clock::duration ShardConnections::recent_pause() const {
                                               : Shard::Clock::duration{};
 }
 
+Shard::Clock::duration ShardConnections::since_pause() const {
+  const Shard::Clock::time_point now = shard_.now();
+  return now - (is_pause(ticked_at_, now) ? now : paused_until_);
+}
+
 void ShardConnections::tick() {
   const Shard::Clock::time_point now = shard_.now();
   if (is_pause(ticked_at_, now)) {

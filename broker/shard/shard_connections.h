@@ -54,6 +54,8 @@ class ShardConnections {
   // Is not zero if the shard has stood still until a moment ago. Input that is read now may have
   // waited in its socket for so long.
   Shard::Clock::duration recent_pause() const;
+  // The time since the last pause has ended.
+  Shard::Clock::duration since_pause() const;
   // All connections of the shard read into this buffer.
   std::span<char> read_buffer() { return read_buffer_; }
   // The connection has output. Its flush() is called at the end of this turn.

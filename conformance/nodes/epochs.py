@@ -80,6 +80,7 @@ def late_connect(first, second, _third):
     with halted(1):
         late = second.dial()
         late.write(packets.connect("device", user=f"{first.vhost}:guest", password="guest"))
+        time.sleep(0.1)  # The kernel's clock for sockets is coarse.
         first.connect("device", **LASTING).subscribe("t").disconnect()
         writer.publish("t", "kept")
     assert late.wait(Kind.CONNACK).code != 0

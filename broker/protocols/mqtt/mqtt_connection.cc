@@ -166,10 +166,9 @@ bool MqttConnection::is_abandoned() {
          !has_unread_bytes(transport().fd());
 }
 
-bool MqttConnection::is_fresh() {
-  constexpr std::chrono::milliseconds kFresh{300};
-  return !has_input_behind_connect_ && !peer_has_ended(transport().fd()) &&
-         age_of_input(transport().fd()).value_or(kFresh) < kFresh;
+bool MqttConnection::is_fresh(Shard::Clock::duration within) {
+  const auto age = age_of_input(transport().fd());
+  return !has_input_behind_connect_ && !peer_has_ended(transport().fd()) && age && *age <= within;
 }
 
 void MqttConnection::accept(bool session_present, std::string_view properties) {

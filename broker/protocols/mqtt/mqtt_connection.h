@@ -36,8 +36,8 @@ class MqttConnection final : public ClientConnection {
   void send(std::string_view packet);
   // The client has closed its socket, and has sent nothing behind CONNECT.
   bool is_abandoned();
-  // The CONNECT has only just reached this machine, and its client awaits the answer.
-  bool is_fresh();
+  // The CONNECT has reached this machine within that time, and its client awaits the answer.
+  bool is_fresh(Shard::Clock::duration within);
   void accept(bool session_present, std::string_view properties);
   // Closes the connection. The client gets the reason in CONNACK or DISCONNECT, and the log the
   // text.

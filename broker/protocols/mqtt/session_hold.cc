@@ -30,7 +30,8 @@ void SessionHold::claim(SessionRecord wanted, bool clean_start,
       SessionClaim{session_.client_id(), nonce_, clean_start, std::move(wanted)});
   Shard& shard = session_.scope().shard();
   const bool has_paused = shard.connections().recent_pause().count() != 0;
-  claim->follows_pause = has_paused && shard.is_in_cluster() && !session_.connection().is_fresh();
+  claim->follows_pause = has_paused && shard.is_in_cluster() &&
+                         !session_.connection().is_fresh(shard.connections().since_pause());
   claim->is_abandoned =
       (has_paused || shard.is_in_cluster()) && session_.connection().is_abandoned();
   send_claim(claim, then);
