@@ -91,6 +91,8 @@ def late_connect(first, second, _third):
 def fresh_connect(first, second, _third):
     with halted(1):
         first.connect("device", **LASTING)
+    second.connect("other")
+    time.sleep(0.1)  # As above.
     assert second.connect("device", **LASTING).connack.session_present
 
 
