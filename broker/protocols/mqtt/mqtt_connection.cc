@@ -12,6 +12,7 @@
 #include "broker/protocols/mqtt/state/session_store.h"
 #include "broker/shard/peer_links.h"
 #include "broker/shard/server_context.h"
+#include "broker/shard/shard_connections.h"
 #include "protocols/mqtt/broker_packets.h"
 
 namespace coney {
@@ -169,6 +170,17 @@ bool MqttConnection::is_abandoned() {
 bool MqttConnection::is_fresh(Shard::Clock::duration within) {
   const auto age = age_of_input(transport().fd());
   return !has_input_behind_connect_ && !peer_has_ended(transport().fd()) && age && *age <= within;
+}
+
+// The kernel dates only the last packet. If the client has given up, an early date breaks no
+// promise.
+std::optional<Shard::Clock::time_point> MqttConnection::arrival_in_pause(std::uint8_t qos) {
+  constexpr std::chrono::seconds kForBacklog{5};
+  const ShardConnections& all = shard().connections();
+  if (all.since_pause() > kForBacklog) return std::nullopt;
+  const Shard::Clock::duration delay = input_delay();
+  const bool has_given_up = qos != 0 && peer_has_ended(transport().fd());
+  return shard().now() - (has_given_up ? std::max(delay, all.recent_pause()) : delay);
 }
 
 void MqttConnection::accept(bool session_present, std::string_view properties) {

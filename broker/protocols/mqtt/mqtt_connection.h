@@ -36,6 +36,8 @@ class MqttConnection final : public ClientConnection {
   void send(std::string_view packet);
   // The client has closed its socket, and has sent nothing behind CONNECT.
   bool is_abandoned();
+  // When the present PUBLISH has arrived, if it may have waited while the node stood still.
+  std::optional<Shard::Clock::time_point> arrival_in_pause(std::uint8_t qos);
   // The CONNECT has reached this machine within that time, and its client awaits the answer.
   bool is_fresh(Shard::Clock::duration within);
   void accept(bool session_present, std::string_view properties);

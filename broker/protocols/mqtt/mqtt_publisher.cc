@@ -11,7 +11,6 @@
 #include "broker/protocols/mqtt/state/session_queues.h"
 #include "broker/shard/peer_links.h"
 #include "broker/shard/server_context.h"
-#include "broker/shard/shard_connections.h"
 #include "protocols/mqtt/broker_packets.h"
 #include "protocols/mqtt/topic.h"
 
@@ -217,10 +216,7 @@ void MqttPublisher::hold(const mqtt::Publish& publish, const ConvertedPublish& c
     held.awaits_store = false;
     route_stored();
   });
-  Shard& shard = session_.scope().shard();
-  Shard::Clock::time_point came_at = shard.now();
-  if (shard.connections().recent_pause().count() != 0)
-    came_at -= session_.connection().input_delay();
+  const auto came_at = session_.connection().arrival_in_pause(publish.qos);
   session_.hold().with_retained(
       [topic = converted.topic(), message = held.message, stored, came_at](RetainedStore& store) {
         store.put(topic, message, stored, came_at);

@@ -14,8 +14,8 @@
 namespace coney {
 namespace {
 
-// The milliseconds after which a write counts as held up.
-constexpr std::uint64_t kWriteHeldUp = 300;
+// A write counts as held up after so many milliseconds in all, or before it has reached the log.
+constexpr std::uint64_t kWriteHeldUp = 1000, kInputHeldUp = 300;
 
 // A mark is a tombstone with this key, which is no topic.
 constexpr std::string_view kMarkKey = "#";
@@ -123,12 +123,12 @@ void KeyedLog::write_newest(const KeyedRecord& record, std::function<void(bool)>
                             Arrival came_at) {
   const auto waited = static_cast<std::uint64_t>(std::max<std::int64_t>(
       came_at ? (shard_.now() - *came_at) / std::chrono::milliseconds(1) : 0, 0));
-  const bool is_late = waited >= kWriteHeldUp;
   Write write{record.encode(), std::move(then), shard_.is_in_cluster() && may_stamp(),
               shard_.uptime()};
-  if (is_late) write.since -= std::min(waited, write.since);
+  write.is_late = waited >= kInputHeldUp;
+  if (write.is_late) write.since -= std::min(waited, write.since);
   if (write.needs_stamp && is_loaded_)
-    write.known_end = is_late ? end_at(write.since) : index_.end();
+    write.known_end = write.is_late ? end_at(write.since) : index_.end();
   add(std::move(write));
 }
 
@@ -153,8 +153,9 @@ void KeyedLog::stamp(Write& write) {
   const KeyVersion as_of_then{write.known_end, leaders_time_at(write.since)};
   const auto rival = index_.entries().find(record.key);
   write.is_overtaken =
-      shard_.uptime() >= write.since + kWriteHeldUp && rival != index_.entries().end() &&
-      rival->second.version > as_of_then && rival->second.version.nonce > as_of_then.nonce &&
+      (write.is_late || shard_.uptime() >= write.since + kWriteHeldUp) &&
+      rival != index_.entries().end() && rival->second.version > as_of_then &&
+      rival->second.version.nonce > as_of_then.nonce &&
       !std::binary_search(own_stamps_.begin(), own_stamps_.end(), rival->second.version);
   // Small errors of the estimate must not reorder this node's writes.
   if (as_of_then.nonce > last_time_ || as_of_then.nonce + kSmallError < last_time_)

@@ -92,6 +92,7 @@ class KeyedLog : public std::enable_shared_from_this<KeyedLog> {
     std::uint64_t since = 0;               // An uptime.
     QueuePosition known_end = UINT64_MAX;  // Of the log at that time.
     bool is_overtaken = false;
+    bool is_late = false;  // It has waited in a socket.
   };
   struct Reader {
     std::function<void(bool)> then;
