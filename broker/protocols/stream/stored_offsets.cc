@@ -18,13 +18,17 @@ void StoredOffsets::store(const StoreOffset& request) {
     return client_.fail(channel_error(ReplyCode::kPreconditionFailed, "its name is too long"));
   const auto at =
       offsets_.try_emplace({std::string(request.stream), std::string(request.name)}).first;
-  at->second = {stream->stored_id,
-                request.offset,
-                true,
-                at->second.calls,
-                client_.shard().now() - client_.connection().input_delay(),
-                client_.shard().connections().recent_pause() > coney::StoreOffset::kDelayedAfter,
-                at->second.sent};
+  // The kernel dates only the last frame, so this one may be as old as the pause.
+  constexpr std::chrono::milliseconds kMargin{50};
+  const ShardConnections& all = client_.shard().connections();
+  const std::chrono::milliseconds delay = client_.connection().input_delay();
+  Offset& state = at->second;
+  state.stream = stream->stored_id;
+  state.value = request.offset;
+  state.is_unsent = true;
+  state.came_at = client_.shard().now() - delay;
+  state.follows_pause =
+      all.recent_pause() > coney::StoreOffset::kDelayedAfter && delay + kMargin > all.since_pause();
   if (at->second.calls == 0) send(at);
 }
 

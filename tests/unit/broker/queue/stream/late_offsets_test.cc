@@ -14,6 +14,12 @@ TEST(LateOffsets, ALowerOffsetThatCameBeforeTheStoredOneIsRefused) {
   EXPECT_TRUE(offsets.admits({"c", 1, kPrompt, 30'000}, 10)) << "This clock is wrong.";
 }
 
+TEST(LateOffsets, AnEarlierOffsetDoesNotUndoARewind) {
+  LateOffsets offsets;
+  EXPECT_TRUE(offsets.admits({"c", 0, StoreOffset::Urgency::kPrompt, 90'000}, 100));
+  EXPECT_FALSE(offsets.admits({"c", 150, StoreOffset::Urgency::kDelayed, 70'000, 100}, 0));
+}
+
 TEST(LateOffsets, ADelayedCallLowersOnlyAnOffsetThatItsClientKnew) {
   constexpr auto kDelayed = StoreOffset::Urgency::kDelayed;
   LateOffsets offsets;
