@@ -3,6 +3,7 @@
 #include <cassert>
 #include <utility>
 
+#include "broker/client/submit.h"
 #include "broker/protocols/mqtt/state/queue_names.h"
 #include "broker/protocols/mqtt/state/session_queues.h"
 #include "broker/shard/peer_links.h"
@@ -171,6 +172,7 @@ struct SessionStore::Claiming {
   KeyVersion seen{};
   std::uint64_t seen_at = 0;
   std::uint64_t yields_from = UINT64_MAX;  // A claim with such an epoch may be newer.
+  bool knows_queues = false;
   KeyVersion predecessor{};
   std::uint64_t waits_until = 0;                       // For that predecessor.
   bool takes_over = false;                             // It has found a connection.
@@ -219,6 +221,9 @@ void SessionStore::try_claim(const ClaimPtr& claiming) {
       return claiming->answer(SessionGrant{.unpermitted_shares = std::move(filters)});
     if (awaits_predecessor(*claiming, old)) return table_.after(SessionTable::kLookAgain, again);
     if (old && wills_.has_to_wait(*old)) return table_.after(kTryAgain, again);
+    if (old && old->expiry != 0 && !table_.nodes.is_own(old->node) && !claiming->knows_queues &&
+        shard_.is_in_cluster())
+      return learn_queues(claiming);
     claiming->version = {table_.log->index().next_epoch(), claiming->claim.nonce};
     races_.begin(claiming->claim.client_id, claiming->claim.nonce, claiming->seen);
     clear_the_way(claiming, old, claiming->seen);
@@ -226,6 +231,19 @@ void SessionStore::try_claim(const ClaimPtr& claiming) {
   table_.log->catch_up(
       decide, {.creates = shard_.is_in_cluster(),
                .bytes = claiming->claim.client_id.size() + claiming->claim.wanted.will.size()});
+}
+
+// The log may be ahead of this node's definitions, and a session without its queues would be ended.
+void SessionStore::learn_queues(const ClaimPtr& claiming) {
+  const auto again = table_.if_alive([this, claiming] {
+    claiming->knows_queues ? try_claim(claiming)
+                           : table_.after(kTryAgain, [this, claiming] { try_claim(claiming); });
+  });
+  const auto learned = [claiming, again](const TopologyAnswer& answer) {
+    claiming->knows_queues = !answer.error;
+    again();
+  };
+  submit(shard_, PermittedCommand::catching_up(), shard_.back_here<TopologyAnswer>(learned));
 }
 
 void SessionStore::note_holder(Claiming& claiming) const {

@@ -95,6 +95,7 @@ class SessionStore {
   void verify_until(std::uint64_t nonce, std::uint64_t uptime,
                     const std::function<void(bool)>& then);
   void try_claim(const ClaimPtr& claiming);
+  void learn_queues(const ClaimPtr& claiming);
   void note_holder(Claiming& claiming) const;
   bool is_overtaken(const Claiming& claiming) const;
   bool awaits_predecessor(Claiming& claiming, const std::optional<SessionRecord>& old);
