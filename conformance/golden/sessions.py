@@ -27,6 +27,7 @@ def write(node: GoldenBroker, part: str, writing: Writing) -> None:
 def _resumed(node: GoldenBroker, client_id: str, version: int = V5) -> Client:
     client = node.mqtt(client_id, version, **LASTING)
     assert client.connack.session_present, f"the session of {client_id} is not present"
+    client.completes_unasked = True
     return client
 
 

@@ -31,6 +31,8 @@ def dial(host: str, port: int) -> socket.socket:
 
 
 class Client:
+    completes_unasked = False  # A restored session releases packet ids that the client may not hold.
+
     def __init__(self, link: socket.socket, version: int = V5) -> None:
         self.link, self.input, self.version = link, link.makefile("rb"), version
         self.unasked: collections.deque[Packet] = collections.deque()  # what has come and was not waited for
@@ -76,7 +78,10 @@ class Client:
                 self.unasked.remove(packet)
                 return packet
         while (packet := self.receive()).kind != kind:
-            self.unasked.append(packet)
+            if packet.kind == Kind.PUBREL and self.completes_unasked:
+                self.answer(Kind.PUBCOMP, packet.id)
+            else:
+                self.unasked.append(packet)
         return packet
 
     def answer(self, kind: Kind, packet_id: int, code: int = 0) -> None:

@@ -143,6 +143,7 @@ class Restored(Broker):
 def restored_ids():
     with Place.own_broker() as old:
         reader, writer = old.connect("reader", **LASTING).subscribe("t", 2), old.connect("writer", **LASTING)
+        old.connect("mute", **LASTING).subscribe("t", 2).disconnect()
         known = writer.send("other", "before", 2)
         writer.wait(Kind.PUBREC)
         old.broker.ctl("backup", backup := old.broker.directory / "backup")
@@ -157,6 +158,7 @@ def restored_ids():
                 released.add(packet.id)
                 reader.answer(Kind.PUBCOMP, packet.id)
             expect((packet.payload, packet.id in released or packet.id != held), (b"after", True))
+            expect(new.connect("mute", **LASTING).peek().payload, b"after")  # It answers no unknown PUBREL.
 
 
 if __name__ == "__main__":

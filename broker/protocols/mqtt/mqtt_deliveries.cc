@@ -31,7 +31,7 @@ void MqttDeliveries::begin(bool is_present) {
   derives_ids_ = is_present || session_.hold().lasts();
   session_.subscriptions().consumers().set_prefetch(window_);
   const SessionRecord& record = session_.hold().record();
-  releases_lost_ids_ = record.lost_ids.may_exist && !record.released.empty();
+  if (record.lost_ids.may_exist && !record.released.empty()) await_completions();
   for (const mqtt::PacketId id : record.released) send_release(id);
 }
 
@@ -114,7 +114,8 @@ bool MqttDeliveries::try_to_send(const MqttView& view, const MessageRef& message
   if (token != 0 && session_.publisher().answers_next(token)) return false;
   const mqtt::PacketId id = outgoing.qos == 0 ? 0 : choose_id(outgoing);
   if (outgoing.qos != 0 && id == 0) return false;
-  if (outgoing.qos == 2 && session_.hold().record().lost_ids.may_include(id)) {
+  if (outgoing.qos == 2 && session_.hold().record().lost_ids.may_include(id) &&
+      !ignores_releases_) {
     release_lost_ids(id);
     return false;
   }
@@ -261,11 +262,14 @@ void MqttDeliveries::take(mqtt::Kind kind, const mqtt::Acknowledgement& answer) 
       session_.hold().save_if_lasting([this, id = answer.id] { send_release(id); });
     } else if (known != released.end()) {
       session_.connection().drop(kWrongAnswer);
+    } else if (kind == mqtt::Kind::kPubcomp) {
+      ignores_releases_ = false;
     } else if (kind == mqtt::Kind::kPubrec && !derives_ids_) {
       send_release(answer.id, mqtt::Reason::kPacketIdNotFound);
     }
     return;
   }
+  if (kind == mqtt::Kind::kPubcomp && awaited_blocks_ != 0) return;  // It answers a lost id late.
   const InFlight message = *found;
   if (kind != (message.token == 0 ? mqtt::Kind::kPuback : mqtt::Kind::kPubrec))
     return session_.connection().drop(kWrongAnswer);
@@ -281,11 +285,26 @@ void MqttDeliveries::take(mqtt::Kind kind, const mqtt::Acknowledgement& answer) 
 void MqttDeliveries::release_lost_ids(mqtt::PacketId around) {
   SessionRecord& record = session_.hold().record();
   if (!in_flight_.empty() || !record.released.empty()) return;
-  releases_lost_ids_ = true;
+  await_completions();
   record.lost_ids.release_block_of(around);
   const unsigned first = around - around % LostIds::kBlock;
   for (unsigned id = std::max(first, 1U); id != first + LostIds::kBlock; ++id)
     send_release(record.released.emplace_back(static_cast<mqtt::PacketId>(id)));
+}
+
+// Some clients answer no PUBREL for an id that they do not hold. The ids stay in doubt then.
+void MqttDeliveries::await_completions() {
+  constexpr std::chrono::seconds kPatience{2};
+  releases_lost_ids_ = true;
+  const auto go_on = [this, block = ++awaited_blocks_] {
+    SessionRecord& record = session_.hold().record();
+    if (!releases_lost_ids_ || block != awaited_blocks_ || record.released.empty()) return;
+    for (const mqtt::PacketId id : std::exchange(record.released, {}))
+      record.lost_ids.doubt_block_of(id);
+    ignores_releases_ = true;
+    take_completed();
+  };
+  session_.scope().shard().run_after(kPatience, session_.later<>(go_on));
 }
 
 void MqttDeliveries::take_completed() {

@@ -79,6 +79,7 @@ class MqttDeliveries {
   void take_received(const InFlight& message);
   void release_lost_ids(mqtt::PacketId around);
   void take_completed();
+  void await_completions();
   void forget_spare_tokens();
   void forget_behind_backlog(const std::set<std::uint64_t>& tokens);
   void forget(const std::set<std::uint64_t>& tokens);
@@ -89,6 +90,8 @@ class MqttDeliveries {
   const std::uint16_t window_, most_aliases_;
   bool derives_ids_ = false;
   bool releases_lost_ids_ = false;  // Nothing is sent until their completion is stored.
+  bool ignores_releases_ = false;   // The client has left such a PUBREL unanswered.
+  std::uint32_t awaited_blocks_ = 0;
 
   std::uint8_t tokens_since_look_ = 0;
   mqtt::PacketId last_id_ = 0;

@@ -23,6 +23,11 @@ struct LostIds {
     return may_exist &&
            (block / 8 >= released.size() || (released[block / 8] >> block % 8 & 1) == 0);
   }
+  void doubt_block_of(std::uint16_t id) {
+    const unsigned block = id / kBlock;
+    if (block / 8 < released.size())
+      released[block / 8] = static_cast<char>(released[block / 8] & ~(1 << block % 8));
+  }
   void release_block_of(std::uint16_t id) {
     const unsigned block = id / kBlock;
     if (block / 8 >= released.size()) released.resize(block / 8 + 1);
