@@ -50,6 +50,19 @@ class DelayedRetries {
     return taken;
   }
 
+  // No scheduled message waits for longer than `delay_of` says.
+  using DelayOf = std::function<std::optional<std::uint64_t>(QueuePosition)>;
+  void hasten_scheduled(const DelayOf& delay_of) {
+    const auto hasten = [&](QueuePosition position, std::uint64_t& time) {
+      if (const auto delay = delay_of(position)) time = std::min(time, now_ + *delay);
+    };
+    for (Retry& each : waiting_) {
+      if (each.is_scheduled) hasten(each.position, each.time);
+    }
+    for (auto& [position, time] : expected_) hasten(position, time);
+    std::ranges::make_heap(waiting_, std::greater<>());
+  }
+
   // ---- messages that were scheduled before a restart or a change of leader ----
   // Such a message is among the ready ones, perhaps on disk, until it is the next one.
   void expect(QueuePosition position, std::uint64_t delay) { expected_[position] = now_ + delay; }

@@ -303,7 +303,10 @@ void MessageQueue::compact() {
     touched();
   });
   if (core_.settings().is_of_exchange()) delete_if_forgotten();
-  if (annotations_) annotations_->table().sweep(4096);
+  if (annotations_) {
+    annotations_->table().sweep(4096);
+    annotations_->follow_clock();
+  }
   if (PendingLetters* letters = lanes_.pending_letters()) letters->lane().compact();
 }
 

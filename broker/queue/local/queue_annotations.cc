@@ -55,11 +55,28 @@ void QueueAnnotations::keep(QueuePosition position, std::string map) {
                queue_.record().name, queue_.record().vhost, AddedAnnotations::kMostBytes);
 }
 
-std::optional<std::uint64_t> QueueAnnotations::delay_in(std::string_view map) const {
+std::optional<std::uint64_t> QueueAnnotations::delay_in(std::string_view map) {
   const std::optional<std::uint64_t> time = delivery_time_in(map);
   if (!time) return std::nullopt;
+  lowest_offset_ = std::min(lowest_offset_, clock_offset());
   const std::uint64_t rest = *time - std::min(*time, queue_.host().wall_time());
   return std::min<std::uint64_t>(rest, kMaxMilliseconds);
+}
+
+std::int64_t QueueAnnotations::clock_offset() const {
+  return static_cast<std::int64_t>(queue_.host().wall_time() - queue_.host().uptime());
+}
+
+void QueueAnnotations::follow_clock() {
+  constexpr std::int64_t kTolerance = 1000;  // Milliseconds.
+  if (clock_offset() - kTolerance <= lowest_offset_) return;
+  lowest_offset_ = INT64_MAX;
+  queue_.core().set_steady_time(queue_.host().uptime());
+  queue_.core().hasten_scheduled([this, &live = table_.live()](QueuePosition position) {
+    const auto found = live.find(position);
+    return found == live.end() ? std::nullopt : delay_in(found->second.map);
+  });
+  queue_.changed();
 }
 
 // A replica that continues with an unfinished copy gives the positions of lost messages to others.

@@ -33,6 +33,8 @@ class QueueAnnotations final : public DiskTenant {
 
   // After a restart, or as a new leader: the messages wait for their delivery times again.
   void begin_to_decide();
+  // Is called now and then. A clock that was behind has made the waits too long.
+  void follow_clock();
   // Adds all annotations to a snapshot.
   void describe(OperationWriter& to);
 
@@ -51,7 +53,8 @@ class QueueAnnotations final : public DiskTenant {
   bool is_needed(QueuePosition position);
   void keep(QueuePosition position, std::string map);
   void write(QueuePosition position, std::string_view map);
-  std::optional<std::uint64_t> delay_in(std::string_view map) const;
+  std::optional<std::uint64_t> delay_in(std::string_view map);
+  std::int64_t clock_offset() const;
   void annotate(BrowseSlice& slice) const;
 
   MessageQueue& queue_;
@@ -59,6 +62,7 @@ class QueueAnnotations final : public DiskTenant {
   // A message that is being rejected needs its annotations only once, and no room in the table.
   std::optional<std::pair<QueuePosition, std::string>> rejected_;
   bool has_warned_ = false;
+  std::int64_t lowest_offset_ = INT64_MAX;  // The clock_offset() by which a wait was measured.
   Lifetime lifetime_;
 };
 
