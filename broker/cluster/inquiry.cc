@@ -73,6 +73,7 @@ class Inquiry::Impl final : public LinkOwner {
   std::set<std::string> take_callers() { return std::exchange(callers_, {}); }
   std::vector<AwaitedNode> nodes() const {
     std::vector<AwaitedNode> nodes;
+    nodes.reserve(asked_.size());
     for (const auto& [name, node] : asked_) {
       nodes.push_back({name, node.is_reachable(), node.state()});
     }

@@ -133,6 +133,7 @@ void GroupMerge::apply(StoredQueueId id, const AnnotateOperation& annotate) {
 
 void GroupMerge::apply(StoredQueueId id, const StateOperation& state) {
   std::vector<PositionRange> live;
+  live.reserve(state.live.size());
   for (const PositionRange& range : state.live)
     live.push_back({place_of(range.first), place_of(range.last)});
   queues_.queue_state(stored_lane(id, level_of(state.next)), place_of(state.next), live);

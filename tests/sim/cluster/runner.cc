@@ -49,6 +49,7 @@ Plan shrink(Plan plan, const Outcome& original) {
 void print_shrunk(std::uint64_t seed, const Plan& plan, const Outcome& outcome) {
   const Plan smallest = shrink(plan, outcome);
   std::vector<std::size_t> numbers;
+  numbers.reserve(smallest.steps.size());
   for (const Step& step : smallest.steps) numbers.push_back(step.number);
   fmt::print("{} of its {} steps are enough: coney-sim cluster {}--seed {} --steps {}\n",
              numbers.size(), plan.steps.size(),

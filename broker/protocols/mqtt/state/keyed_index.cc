@@ -83,7 +83,7 @@ std::optional<KeyedIndex::Replaced> KeyedIndex::apply(QueuePosition position,
     uncount(known);
     if (topics_) topics_->remove(at->first, known.position);
     discard(known, record->key, now);
-    replaced.before = std::move(known);
+    replaced.before = known;
   }
   if (loses || entry.is_tombstone) discard(entry, record->key, now);
   if (loses && known.is_tombstone && !entry.is_tombstone && position > known.position)

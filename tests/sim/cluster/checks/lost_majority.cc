@@ -116,7 +116,7 @@ void outlast(World& world, Dice& dice, const Cast& cast, Queue& queue, Client& c
   const auto subscribe = [&] {
     subscribed.emplace(world, client, queue, ConsumerOptions{.prefetch = 1000});
   };
-  if (!has_reader) subscribe();
+  has_reader ? sleep(1s) : subscribe();  // The reader subscribes meanwhile.
   std::optional<Cuts> cuts(std::in_place);
   const bool grows = !queue.is_stream() && dice.one_in(3);
   if (grows) {
