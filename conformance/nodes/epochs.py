@@ -12,7 +12,7 @@ from conformance.checks import check, expect, run_all
 from conformance.mqtt import packets
 from conformance.mqtt.packets import Kind
 from conformance.mqtt.stage import LASTING, Place
-from conformance.nodes.scene import cluster, cut_off, halted, run, until
+from conformance.nodes.scene import EVERY_NODE, await_view, cluster, cut_off, halted, run, until
 from conformance.nodes.vhosts import across_nodes
 from conformance.streams import stage as streams
 from conformance.streams.frames import Code, Key
@@ -85,6 +85,29 @@ def late_connect(first, second, _third):
         writer.publish("t", "kept")
     assert late.wait(Kind.CONNACK).code != 0
     expect(first.connect("device", **LASTING).texts(1), ["kept"])
+
+
+@across_nodes(Place, "a CONNECT that a pause has interrupted does not wipe a newer session")
+def interrupted_connect(first, second, _third):
+    writer, process = first.connect("writer"), cluster.nodes[1].process
+    for trial in range(4):
+        second.connect(f"early-{trial}")
+        late = {f"device-{trial}-{number}": second.dial() for number in range(4)}
+        for name, client in late.items():
+            client.write(packets.connect(name, user=f"{first.vhost}:guest", password="guest", session_expiry=600))
+            time.sleep(trial / 4000)  # The claims are to be at different steps.
+        process.send_signal(signal.SIGSTOP)
+        try:
+            await_view({0, 2})
+            for name in late:
+                first.connect(name, **LASTING).subscribe(name).disconnect()
+                writer.publish(name, "kept")
+        finally:
+            process.send_signal(signal.SIGCONT)
+        await_view(EVERY_NODE)
+        for name, client in late.items():
+            client.end()
+            expect(first.connect(name, **LASTING).texts(1), ["kept"])
 
 
 @across_nodes(Place, "a CONNECT that reaches a node just after its pause takes the session over")

@@ -8,13 +8,14 @@
 #include "broker/protocols/mqtt/state/session_queues.h"
 #include "broker/shard/peer_links.h"
 #include "broker/shard/server_context.h"
+#include "broker/shard/shard_connections.h"
 #include "broker/topology/definitions/secret_parameters.h"
 
 namespace coney {
 namespace {
 
-// Both are milliseconds.
-constexpr std::uint64_t kTryAgain = 100, kForClaim = 9000;
+// All are milliseconds.
+constexpr std::uint64_t kTryAgain = 100, kForClaim = 9000, kHeldUp = 400;
 
 std::vector<std::string> unpermitted_shares(const SessionClaim& claim,
                                             const std::optional<SessionRecord>& old) {
@@ -173,6 +174,7 @@ struct SessionStore::Claiming {
   std::uint64_t seen_at = 0;
   std::uint64_t yields_from = UINT64_MAX;  // A claim with such an epoch may be newer.
   bool knows_queues = false;
+  bool has_read_again = false;
   KeyVersion predecessor{};
   std::uint64_t waits_until = 0;                       // For that predecessor.
   bool takes_over = false;                             // It has found a connection.
@@ -208,13 +210,16 @@ void SessionStore::claim(SessionClaim claim,
 }
 
 void SessionStore::try_claim(const ClaimPtr& claiming) {
-  const auto decide = [this, claiming](bool is_current) {
+  const auto decide = [this, claiming, asked_at = shard_.uptime()](bool is_current) {
     if (!is_wanted(*claiming)) return;
     const PeerLinks* links = shard_.server().cluster.links;
     const auto again = [this, claiming] { try_claim(claiming); };
     if (!is_current || table_.log->is_full() || (links && !links->has_current_definitions()))
       return table_.after(kTryAgain, again);
     if (is_overtaken(*claiming)) return claiming->answer(std::nullopt);
+    // An answer that has waited out a pause or a partition lacks the claims of that time.
+    claiming->has_read_again = !claiming->has_read_again && shard_.uptime() > asked_at + kHeldUp;
+    if (claiming->has_read_again) return table_.after(0, again);
     note_holder(*claiming);
     const std::optional<SessionRecord> old = table_.find(claiming->claim.client_id);
     if (auto filters = unpermitted_shares(claiming->claim, old); !filters.empty())
@@ -255,12 +260,13 @@ void SessionStore::note_holder(Claiming& claiming) const {
 // While a claim is held up, as by a partition, its client may give up and connect to another node.
 // The claim cannot tell whether that connection is newer, and a refused client tries again.
 bool SessionStore::is_overtaken(const Claiming& claiming) const {
-  constexpr std::uint64_t kHeldUp = 400;  // Milliseconds.
   const KeyedIndex::Entry* entry = table_.entry_of(claiming.claim.client_id);
   if (entry && entry->version.epoch >= claiming.yields_from && claiming.version == KeyVersion{})
     return true;
   // A node that has only just read the log cannot tell the age of a record.
-  if (entry && entry->version.epoch < table_.log->first_live_epoch() &&
+  const bool has_paused =
+      shard_.connections().since_pause() < shard_.now() - claiming.claim.made_at;
+  if (!has_paused && entry && entry->version.epoch < table_.log->first_live_epoch() &&
       endings_.has_ended(claiming.claim.client_id))
     return false;
   return shard_.uptime() > claiming.seen_at + kHeldUp && entry &&
@@ -357,7 +363,8 @@ void SessionStore::finish_claim(const ClaimPtr& claiming) {
   races_.end(client_id);
   // A displaced claim must not try again and close the winner, because any node that has read its
   // record may be closing its connection. So on_change() has closed it.
-  if (!wins && !has_won && claiming->claim.is_abandoned) return claiming->answer(std::nullopt);
+  if (!wins && !has_won && claiming->yields_from != UINT64_MAX)
+    return claiming->answer(std::nullopt);
   if (!wins) return has_won ? void() : try_claim(claiming);
   const bool was_wanted = is_wanted(*claiming);
   table_.holders[version.nonce] = {client_id, version.epoch, !claiming->grant.is_present};
