@@ -115,7 +115,7 @@ bool MqttDeliveries::try_to_send(const MqttView& view, const MessageRef& message
   const mqtt::PacketId id = outgoing.qos == 0 ? 0 : choose_id(outgoing);
   if (outgoing.qos != 0 && id == 0) return false;
   if (outgoing.qos == 2 && session_.hold().record().lost_ids.may_include(id) &&
-      !ignores_releases_) {
+      presumed_block_ != id / LostIds::kBlock) {
     release_lost_ids(id);
     return false;
   }
@@ -252,6 +252,8 @@ void MqttDeliveries::send_waiting() {
 
 void MqttDeliveries::take(mqtt::Kind kind, const mqtt::Acknowledgement& answer) {
   std::vector<mqtt::PacketId>& released = session_.hold().record().released;
+  if (presumed_block_ == answer.id / LostIds::kBlock)
+    session_.hold().record().lost_ids.release_block_of(answer.id);
   const auto found = std::ranges::find(in_flight_, answer.id, &InFlight::id);
   if (found == in_flight_.end()) {
     const auto known = std::ranges::find(released, answer.id);
@@ -262,8 +264,6 @@ void MqttDeliveries::take(mqtt::Kind kind, const mqtt::Acknowledgement& answer) 
       session_.hold().save_if_lasting([this, id = answer.id] { send_release(id); });
     } else if (known != released.end()) {
       session_.connection().drop(kWrongAnswer);
-    } else if (kind == mqtt::Kind::kPubcomp) {
-      ignores_releases_ = false;
     } else if (kind == mqtt::Kind::kPubrec && !derives_ids_) {
       send_release(answer.id, mqtt::Reason::kPacketIdNotFound);
     }
@@ -292,19 +292,22 @@ void MqttDeliveries::release_lost_ids(mqtt::PacketId around) {
     send_release(record.released.emplace_back(static_cast<mqtt::PacketId>(id)));
 }
 
-// Some clients answer no PUBREL for an id that they do not hold. The ids stay in doubt then.
+// Some clients answer no PUBREL for an id that they do not hold.
 void MqttDeliveries::await_completions() {
   constexpr std::chrono::seconds kPatience{2};
   releases_lost_ids_ = true;
   const auto go_on = [this, block = ++awaited_blocks_] {
     SessionRecord& record = session_.hold().record();
     if (!releases_lost_ids_ || block != awaited_blocks_ || record.released.empty()) return;
-    for (const mqtt::PacketId id : std::exchange(record.released, {}))
+    for (const mqtt::PacketId id : std::exchange(record.released, {})) {
       record.lost_ids.doubt_block_of(id);
+      presumed_block_ = id / LostIds::kBlock;
+    }
     ignores_releases_ = true;
     take_completed();
   };
-  session_.scope().shard().run_after(kPatience, session_.later<>(go_on));
+  session_.scope().shard().run_after(ignores_releases_ ? std::chrono::seconds{} : kPatience,
+                                     session_.later<>(go_on));
 }
 
 void MqttDeliveries::take_completed() {

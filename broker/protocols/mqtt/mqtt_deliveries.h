@@ -92,6 +92,9 @@ class MqttDeliveries {
   bool releases_lost_ids_ = false;  // Nothing is sent until their completion is stored.
   bool ignores_releases_ = false;   // The client has left such a PUBREL unanswered.
   std::uint32_t awaited_blocks_ = 0;
+  // It is in use without answers to its PUBRELs, and stays in doubt until the client shows that it
+  // has read them.
+  std::optional<unsigned> presumed_block_;
 
   std::uint8_t tokens_since_look_ = 0;
   mqtt::PacketId last_id_ = 0;
