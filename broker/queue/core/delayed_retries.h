@@ -50,16 +50,16 @@ class DelayedRetries {
     return taken;
   }
 
-  // No scheduled message waits for longer than `delay_of` says.
+  // From now on, each scheduled message waits as long as `delay_of` says.
   using DelayOf = std::function<std::optional<std::uint64_t>(QueuePosition)>;
-  void hasten_scheduled(const DelayOf& delay_of) {
-    const auto hasten = [&](QueuePosition position, std::uint64_t& time) {
-      if (const auto delay = delay_of(position)) time = std::min(time, now_ + *delay);
+  void reschedule(const DelayOf& delay_of) {
+    const auto update = [&](QueuePosition position, std::uint64_t& time) {
+      if (const auto delay = delay_of(position)) time = now_ + *delay;
     };
     for (Retry& each : waiting_) {
-      if (each.is_scheduled) hasten(each.position, each.time);
+      if (each.is_scheduled) update(each.position, each.time);
     }
-    for (auto& [position, time] : expected_) hasten(position, time);
+    for (auto& [position, time] : expected_) update(position, time);
     std::ranges::make_heap(waiting_, std::greater<>());
   }
 

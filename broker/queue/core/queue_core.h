@@ -171,9 +171,7 @@ class QueueCore final : private LaneOwner {
   void schedule_again(QueuePosition position, std::uint64_t delay) {
     retries_.expect(position, delay);
   }
-  void hasten_scheduled(const DelayedRetries::DelayOf& delay_of) {
-    retries_.hasten_scheduled(delay_of);
-  }
+  void reschedule(const DelayedRetries::DelayOf& delay_of) { retries_.reschedule(delay_of); }
   // Whether a client holds the message.
   bool is_with_client(QueuePosition position);
   // Whether a client may have seen a later message than these unacknowledged ones.

@@ -59,6 +59,7 @@ std::optional<std::uint64_t> QueueAnnotations::delay_in(std::string_view map) {
   const std::optional<std::uint64_t> time = delivery_time_in(map);
   if (!time) return std::nullopt;
   lowest_offset_ = std::min(lowest_offset_, clock_offset());
+  highest_offset_ = std::max(highest_offset_, clock_offset());
   const std::uint64_t rest = *time - std::min(*time, queue_.host().wall_time());
   return std::min<std::uint64_t>(rest, kMaxMilliseconds);
 }
@@ -69,10 +70,12 @@ std::int64_t QueueAnnotations::clock_offset() const {
 
 void QueueAnnotations::follow_clock() {
   constexpr std::int64_t kTolerance = 1000;  // Milliseconds.
-  if (clock_offset() - kTolerance <= lowest_offset_) return;
+  const std::int64_t offset = clock_offset();
+  if (offset - kTolerance <= lowest_offset_ && offset + kTolerance >= highest_offset_) return;
   lowest_offset_ = INT64_MAX;
+  highest_offset_ = INT64_MIN;
   queue_.core().set_steady_time(queue_.host().uptime());
-  queue_.core().hasten_scheduled([this, &live = table_.live()](QueuePosition position) {
+  queue_.core().reschedule([this, &live = table_.live()](QueuePosition position) {
     const auto found = live.find(position);
     return found == live.end() ? std::nullopt : delay_in(found->second.map);
   });

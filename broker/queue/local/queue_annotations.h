@@ -33,7 +33,7 @@ class QueueAnnotations final : public DiskTenant {
 
   // After a restart, or as a new leader: the messages wait for their delivery times again.
   void begin_to_decide();
-  // Is called now and then. A clock that was behind has made the waits too long.
+  // Is called now and then. The waits are measured again after a step of the clock.
   void follow_clock();
   // Adds all annotations to a snapshot.
   void describe(OperationWriter& to);
@@ -62,7 +62,8 @@ class QueueAnnotations final : public DiskTenant {
   // A message that is being rejected needs its annotations only once, and no room in the table.
   std::optional<std::pair<QueuePosition, std::string>> rejected_;
   bool has_warned_ = false;
-  std::int64_t lowest_offset_ = INT64_MAX;  // The clock_offset() by which a wait was measured.
+  // The range of the values of clock_offset() by which the waits were measured.
+  std::int64_t lowest_offset_ = INT64_MAX, highest_offset_ = INT64_MIN;
   Lifetime lifetime_;
 };
 

@@ -58,7 +58,7 @@ TEST(AnnotationsWithoutReplicas, ARestartBringsBackAnnotationsAndDeliveryTimes) 
          {.counts = {0, 1}, .redelivered = true},
          std::make_shared<const std::string>(std::string(stored.prefix()).append(stored.data()))});
   }
-  found.annotations = {{0, annotation_map("x-why", "busy")}, {1, delivery_time_map(500)}};
+  found.annotations = {{0, annotation_map("x-why", "busy")}, {1, delivery_time_map(5000)}};
   queue.await_restore();
   queue.restore(lanes, std::nullopt);
   TestLink link(host, 1);
@@ -67,7 +67,14 @@ TEST(AnnotationsWithoutReplicas, ARestartBringsBackAnnotationsAndDeliveryTimes) 
   queue.end_turn();
   EXPECT_EQ(link.news(), (LinkNews{"a", "c"}));
   EXPECT_TRUE(mentions(link.deliveries.front().messages.front(), "busy"));
-  host.time = 500;
+  for (const std::uint64_t error : {2000U, 0U}) {  // A corrected clock has no further effect.
+    host.clock_error = error;
+    queue.compact();
+  }
+  host.time = 4999;
+  queue.on_time();
+  EXPECT_EQ(link.news(), LinkNews{});
+  host.time = 5000;
   queue.on_time();
   EXPECT_EQ(link.news(), LinkNews{"b"});
 }

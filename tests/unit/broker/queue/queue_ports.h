@@ -17,7 +17,7 @@ class FakeHost final : public QueueHost {
  public:
   explicit FakeHost(const Config& config = plain_config()) : QueueHost(ShardId{0}, config) {}
 
-  std::uint64_t wall_time() const override { return time; }
+  std::uint64_t wall_time() const override { return time + clock_error; }
   std::uint64_t uptime() const override { return time; }
   void wake_queue_at(QueueId, std::uint64_t) override {}
   void wake_queue_at_uptime(QueueId, std::uint64_t when) override {
@@ -45,6 +45,7 @@ class FakeHost final : public QueueHost {
   void delete_queue(QueueId, std::string_view) override { ++deletions; }
 
   std::uint64_t time = 1;  // milliseconds, of both clocks
+  std::uint64_t clock_error = 0;
   std::vector<DeliverMail> delivered;
   std::vector<ConsumerKey> cancelled;
   struct Notice {
