@@ -110,6 +110,29 @@ def interrupted_connect(first, second, _third):
             expect(first.connect(name, **LASTING).texts(1), ["kept"])
 
 
+@across_nodes(Place, "a CONNECT that its client abandons during a very short pause does not wipe a newer session")
+def briefly_held_connect(first, second, _third):
+    writer, process = first.connect("writer"), cluster.nodes[1].process
+    for trial in range(8):
+        second.connect(f"early-{trial}")
+        late = {f"device-{trial}-{number}": second.dial() for number in range(3)}
+        for name, client in late.items():
+            client.write(packets.connect(name, user=f"{first.vhost}:guest", password="guest", session_expiry=600))
+        time.sleep(trial / 20_000)  # As above.
+        process.send_signal(signal.SIGSTOP)
+        try:
+            for name, client in late.items():
+                client.drop()
+                first.connect(name, **LASTING).subscribe(name).disconnect()
+                writer.publish(name, "kept")
+        finally:
+            process.send_signal(signal.SIGCONT)
+        await_view(EVERY_NODE)
+        second.connect(f"later-{trial}")
+        for name in late:
+            expect(first.connect(name, **LASTING).texts(1), ["kept"])
+
+
 @across_nodes(Place, "a CONNECT that reaches a node just after its pause takes the session over")
 def fresh_connect(first, second, _third):
     with halted(1):

@@ -161,10 +161,10 @@ void MqttConnection::open_session() {
   session()->begin({login, &connect});
 }
 
-// What TLS and WebSockets send at their end cannot be told from a packet.
-bool MqttConnection::is_abandoned() {
-  return !has_input_behind_connect_ && peer_has_ended(transport().fd()) &&
-         !has_unread_bytes(transport().fd());
+Claimant MqttConnection::claimant() {
+  if (!peer_has_ended(transport().fd())) return Claimant::kWaits;
+  return has_input_behind_connect_ || has_unread_bytes(transport().fd()) ? Claimant::kHasLeftInput
+                                                                         : Claimant::kHasLeft;
 }
 
 bool MqttConnection::is_fresh(Shard::Clock::duration within) {

@@ -15,6 +15,7 @@ namespace coney {
 
 class MqttLogin;
 class MqttSession;
+enum class Claimant : std::uint8_t;
 
 class MqttConnection final : public ClientConnection {
  public:
@@ -34,8 +35,8 @@ class MqttConnection final : public ClientConnection {
   bool is_running() const { return state() == State::kRunning; }
   // Does nothing once the connection is closing.
   void send(std::string_view packet);
-  // The client has closed its socket, and has sent nothing behind CONNECT.
-  bool is_abandoned();
+  // Asks the socket whether the client still waits for CONNACK.
+  Claimant claimant();
   // When the present PUBLISH has arrived, if it may have waited while the node stood still.
   std::optional<Shard::Clock::time_point> arrival_in_pause(std::uint8_t qos);
   // The CONNECT has reached this machine within that time, and its client awaits the answer.

@@ -157,10 +157,8 @@ bool MqttFilters::begin_request(std::span<const mqtt::Subscribe> packets, mqtt::
 }
 
 // Each step of a request has a time limit of its own, but the client is to hear within a minute.
-bool MqttFilters::is_overdue() const {
-  constexpr std::uint64_t kPatience = 57'000;
-  return request_ && request_->answer &&
-         session_.scope().shard().uptime() > request_->began + kPatience;
+std::optional<std::uint64_t> MqttFilters::awaits_since() const {
+  return request_ && request_->answer ? std::optional(request_->began) : std::nullopt;
 }
 
 // ---- subscribing ----

@@ -32,8 +32,8 @@ class MqttFilters {
   void unsubscribe(const mqtt::Subscribe& packet);
   // Takes up the subscriptions of a session that goes on.
   void restore();
-  // The request that is under way has taken too long.
-  bool is_overdue() const;
+  // The uptime at which the unanswered request has begun, if there is one.
+  std::optional<std::uint64_t> awaits_since() const;
   // The connection is closing. Returns the refusal of the request that is under way, if there is
   // one.
   std::string failed_answer(mqtt::Reason reason) const;

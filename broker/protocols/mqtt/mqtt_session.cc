@@ -316,8 +316,12 @@ void MqttSession::send_return(const MessageRef& /*message*/) {
 }
 
 void MqttSession::on_tick() {
+  constexpr std::uint64_t kPatience = 57'000;  // Milliseconds.
+  const auto is_overdue = [this](std::optional<std::uint64_t> since) {
+    return since && scope().shard().uptime() > *since + kPatience;
+  };
   system_topics_.tick();
-  if (filters_.is_overdue())
+  if (is_overdue(awaits_since_) || is_overdue(filters_.awaits_since()))
     disconnect_later(mqtt::Reason::kServerUnavailable, "the cluster has not answered in time");
 }
 

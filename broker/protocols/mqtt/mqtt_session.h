@@ -74,8 +74,11 @@ class MqttSession final : public ClientChannel {
   template <typename... Answer, typename Then>
   std::function<void(Answer...)> await(Then then) {
     const auto slot = std::make_shared<std::tuple<Answer...>>();
-    const Wake wake = scope().requests().suspension()(
-        [slot, then = std::move(then)] { std::apply(then, std::move(*slot)); });
+    awaits_since_ = scope().shard().uptime();
+    const Wake wake = scope().requests().suspension()([this, slot, then = std::move(then)] {
+      awaits_since_.reset();
+      std::apply(then, std::move(*slot));
+    });
     return [slot, wake](Answer... answer) {
       *slot = {std::move(answer)...};
       wake();
@@ -116,6 +119,8 @@ class MqttSession final : public ClientChannel {
   MqttService& service_;
   std::shared_ptr<MqttSession*> self_;  // Null until somebody watches it.
   mqtt::MaybeFault due_disconnect_;
+  std::optional<std::uint64_t>
+      awaits_since_;  // The uptime at which await() has stopped the parsing.
   SessionHold hold_{*this};
   MqttPublisher publisher_{*this};
   MqttFilters filters_;

@@ -32,8 +32,10 @@ void SessionHold::claim(SessionRecord wanted, bool clean_start,
   const bool has_paused = shard.connections().recent_pause().count() != 0;
   claim->follows_pause = has_paused && shard.is_in_cluster() &&
                          !session_.connection().is_fresh(shard.connections().since_pause());
-  claim->is_abandoned =
-      (has_paused || shard.is_in_cluster()) && session_.connection().is_abandoned();
+  claim->is_abandoned = (has_paused || shard.is_in_cluster()) &&
+                        session_.connection().claimant() == Claimant::kHasLeft;
+  claim->look_at_client = session_.later<std::function<void(Claimant)>>(
+      [this](const auto& answer) { answer(session_.connection().claimant()); });
   send_claim(claim, then);
 }
 

@@ -52,6 +52,10 @@ amqp::Value expires_after(std::uint64_t seconds) {
   return amqp::Value::int64(static_cast<std::int64_t>(std::min(seconds, kTenYears) * 1000));
 }
 
+QueueDeletion plan_deletion(Shard& shard, const CatalogQueue& queue) {
+  return std::bind_front(submit_deletion, std::ref(shard), deletion_of(queue));
+}
+
 void delete_session_queue(Shard& shard, const std::string& vhost, const std::string& name,
                           std::function<void()> then) {
   const CatalogQueue* queue = find_queue_in(shard, vhost, name);

@@ -59,4 +59,8 @@ void delete_session_queue(Shard& shard, const std::string& vhost, const std::str
 void delete_unused_session_queue(Shard& shard, const std::string& vhost, const std::string& name,
                                  std::function<void()> then);
 
+// Deletes this very queue when it is called, and never a later one of the same name.
+using QueueDeletion = std::function<void(std::function<void()> then)>;
+QueueDeletion plan_deletion(Shard& shard, const CatalogQueue& queue);
+
 }  // namespace coney

@@ -173,6 +173,8 @@ struct SessionStore::Claiming {
   KeyVersion seen{};
   std::uint64_t seen_at = 0;
   std::uint64_t yields_from = UINT64_MAX;  // A claim with such an epoch may be newer.
+  std::uint64_t first_epoch = 0;           // Of the record that the node knew when the claim came.
+  std::uint64_t checked_epoch = 0;         // Of the record for which it has looked at its client.
   bool knows_queues = false;
   bool has_read_again = false;
   KeyVersion predecessor{};
@@ -199,6 +201,7 @@ void SessionStore::claim(SessionClaim claim,
   if (claiming->claim.follows_pause) claiming->yields_from = earlier_epochs_.rbegin()[1];
   if (claiming->claim.is_abandoned) claiming->yields_from = earlier_epochs_.front();
   note_holder(*claiming);
+  claiming->first_epoch = claiming->seen.epoch;
   const auto waited = (shard_.now() - claiming->claim.made_at) / std::chrono::milliseconds(1);
   if (waited > 0)
     claiming->seen_at -= std::min(claiming->seen_at, static_cast<std::uint64_t>(waited));
@@ -210,32 +213,58 @@ void SessionStore::claim(SessionClaim claim,
 }
 
 void SessionStore::try_claim(const ClaimPtr& claiming) {
-  const auto decide = [this, claiming, asked_at = shard_.uptime()](bool is_current) {
-    if (!is_wanted(*claiming)) return;
-    const PeerLinks* links = shard_.server().cluster.links;
-    const auto again = [this, claiming] { try_claim(claiming); };
-    if (!is_current || table_.log->is_full() || (links && !links->has_current_definitions()))
-      return table_.after(kTryAgain, again);
-    if (is_overtaken(*claiming)) return claiming->answer(std::nullopt);
-    // An answer that has waited out a pause or a partition lacks the claims of that time.
-    claiming->has_read_again = !claiming->has_read_again && shard_.uptime() > asked_at + kHeldUp;
-    if (claiming->has_read_again) return table_.after(0, again);
-    note_holder(*claiming);
-    const std::optional<SessionRecord> old = table_.find(claiming->claim.client_id);
-    if (auto filters = unpermitted_shares(claiming->claim, old); !filters.empty())
-      return claiming->answer(SessionGrant{.unpermitted_shares = std::move(filters)});
-    if (awaits_predecessor(*claiming, old)) return table_.after(SessionTable::kLookAgain, again);
-    if (old && wills_.has_to_wait(*old)) return table_.after(kTryAgain, again);
-    if (old && old->expiry != 0 && !table_.nodes.is_own(old->node) && !claiming->knows_queues &&
-        shard_.is_in_cluster())
-      return learn_queues(claiming);
-    claiming->version = {table_.log->index().next_epoch(), claiming->claim.nonce};
-    races_.begin(claiming->claim.client_id, claiming->claim.nonce, claiming->seen);
-    clear_the_way(claiming, old, claiming->seen);
+  const auto caught_up = [this, claiming, read_at = shard_.uptime()](bool is_current) {
+    if (is_current) return decide(claiming, read_at);
+    if (is_wanted(*claiming)) table_.after(kTryAgain, [this, claiming] { try_claim(claiming); });
   };
   table_.log->catch_up(
-      decide, {.creates = shard_.is_in_cluster(),
-               .bytes = claiming->claim.client_id.size() + claiming->claim.wanted.will.size()});
+      caught_up, {.creates = shard_.is_in_cluster(),
+                  .bytes = claiming->claim.client_id.size() + claiming->claim.wanted.will.size()});
+}
+
+void SessionStore::decide(const ClaimPtr& claiming, std::uint64_t read_at) {
+  if (!is_wanted(*claiming)) return;
+  const PeerLinks* links = shard_.server().cluster.links;
+  const auto again = [this, claiming] { try_claim(claiming); };
+  if (table_.log->is_full() || (links && !links->has_current_definitions()))
+    return table_.after(kTryAgain, again);
+  if (is_overtaken(*claiming)) return claiming->answer(std::nullopt);
+  if (const KeyedIndex::Entry* entry = table_.entry_of(claiming->claim.client_id);
+      entry && entry->version.epoch != claiming->checked_epoch && shard_.is_in_cluster())
+    return look_at_client(claiming, read_at);
+  // An answer that has waited out a pause or a partition lacks the claims of that time.
+  claiming->has_read_again = !claiming->has_read_again && shard_.uptime() > read_at + kHeldUp;
+  if (claiming->has_read_again) return table_.after(0, again);
+  note_holder(*claiming);
+  const std::optional<SessionRecord> old = table_.find(claiming->claim.client_id);
+  if (auto filters = unpermitted_shares(claiming->claim, old); !filters.empty())
+    return claiming->answer(SessionGrant{.unpermitted_shares = std::move(filters)});
+  if (awaits_predecessor(*claiming, old)) return table_.after(SessionTable::kLookAgain, again);
+  if (old && wills_.has_to_wait(*old)) return table_.after(kTryAgain, again);
+  if (old && old->expiry != 0 && !table_.nodes.is_own(old->node) && !claiming->knows_queues &&
+      shard_.is_in_cluster())
+    return learn_queues(claiming);
+  claiming->version = {table_.log->index().next_epoch(), claiming->claim.nonce};
+  races_.begin(claiming->claim.client_id, claiming->claim.nonce, claiming->seen);
+  clear_the_way(claiming, old, claiming->seen);
+}
+
+// A client that still waits after a record has been read cannot have gone on to write that record.
+void SessionStore::look_at_client(const ClaimPtr& claiming, std::uint64_t read_at) {
+  const KeyedIndex::Entry* entry = table_.entry_of(claiming->claim.client_id);
+  const std::uint64_t epoch = claiming->checked_epoch = entry->version.epoch;
+  claiming->knows_queues = false;
+  const bool is_recent = epoch >= earlier_epochs_.front();
+  const bool has_overtaken = is_recent && epoch != claiming->first_epoch &&
+                             epoch >= table_.log->first_live_epoch() && !entry->is_tombstone &&
+                             !table_.nodes.is_own(record_of(entry).node);
+  const auto go_on = table_.if_alive([this, claiming, read_at] { decide(claiming, read_at); });
+  claiming->claim.look_at_client(shard_.back_here<Claimant>([=](Claimant client) {
+    const bool yields = client == Claimant::kHasLeft
+                            ? is_recent
+                            : client == Claimant::kHasLeftInput && has_overtaken;
+    yields ? claiming->answer(std::nullopt) : go_on();
+  }));
 }
 
 // The log may be ahead of this node's definitions, and a session without its queues would be ended.
@@ -322,11 +351,14 @@ void SessionStore::clear_the_way(const ClaimPtr& claiming, const std::optional<S
   grant.record.has_queues =
       grant.is_present && !lasting_queues(shard_, table_.vhost, claim.client_id).empty();
   claiming->old_shares = old ? old->shares : ShareCounts::Shares();
-  Countdown countdown(table_.if_alive([this, claiming] { store_claim(claiming); }));
+  std::vector<QueueDeletion> deletions;
   for (std::uint8_t qos = 0; qos != 2 && !grant.is_present; ++qos) {
-    delete_session_queue(shard_, table_.vhost, subscription_queue_name(claim.client_id, qos),
-                         countdown.add());
+    if (const CatalogQueue* queue =
+            find_queue_in(shard_, table_.vhost, subscription_queue_name(claim.client_id, qos)))
+      deletions.push_back(plan_deletion(shard_, *queue));
   }
+  Countdown countdown(
+      table_.if_alive([this, claiming, deletions] { delete_old_queues(claiming, deletions); }));
   if (!old || old->will.empty()) return;
   delete_session_queue(shard_, table_.vhost, will_queue_name(claim.client_id), countdown.add());
   // A will that is waiting is cancelled by any new connection, as in RabbitMQ and Mosquitto.
@@ -340,6 +372,26 @@ void SessionStore::clear_the_way(const ClaimPtr& claiming, const std::optional<S
 
 bool SessionStore::is_wanted(const Claiming& claiming) const {
   return claiming.then && table_.holders.contains(claiming.claim.nonce);
+}
+
+// A deletion may take effect much later. So the claim first has to win with a record that no other
+// claim resumes, and a successor then has new queues.
+void SessionStore::delete_old_queues(const ClaimPtr& claiming,
+                                     const std::vector<QueueDeletion>& deletions) {
+  if (deletions.empty() || is_overtaken(*claiming)) return store_claim(claiming);
+  const auto delete_all = [this, claiming, deletions] {
+    Countdown countdown(table_.if_alive([this, claiming] { store_claim(claiming); }));
+    for (const QueueDeletion& deletion : deletions) deletion(countdown.add());
+  };
+  if (!shard_.is_in_cluster()) return delete_all();
+  SessionRecord fence = claiming->grant.record;
+  fence.drop_will();
+  fence.expiry = 0;
+  table_.write(claiming->claim.client_id, claiming->version, fence, [this, claiming, delete_all] {
+    if (!table_.wins(claiming->claim.client_id, claiming->version)) return finish_claim(claiming);
+    note_holder(*claiming);
+    delete_all();
+  });
 }
 
 void SessionStore::store_claim(const ClaimPtr& claiming) {

@@ -23,10 +23,14 @@
 #include "broker/protocols/mqtt/state/open_tokens.h"
 #include "broker/protocols/mqtt/state/retained_store.h"
 #include "broker/protocols/mqtt/state/session_endings.h"
+#include "broker/protocols/mqtt/state/session_queues.h"
 #include "broker/protocols/mqtt/state/session_table.h"
 #include "broker/protocols/mqtt/state/wills.h"
 
 namespace coney {
+
+// What has become of a client that has sent CONNECT. The end of TLS or a WebSocket counts as input.
+enum class Claimant : std::uint8_t { kWaits, kHasLeft, kHasLeftInput };
 
 struct SessionClaim {
   std::string client_id;
@@ -39,6 +43,9 @@ struct SessionClaim {
   bool follows_pause = false;
   bool is_abandoned = false;  // The client has left without a further packet.
   Shard::Clock::time_point made_at = Shard::Clock::now();
+  // Looks at the socket again. It answers on any thread, and not at all if the connection is
+  // closing.
+  std::function<void(std::function<void(Claimant)>)> look_at_client{};
 };
 struct SessionGrant {
   bool is_present = false;
@@ -95,6 +102,8 @@ class SessionStore {
   void verify_until(std::uint64_t nonce, std::uint64_t uptime,
                     const std::function<void(bool)>& then);
   void try_claim(const ClaimPtr& claiming);
+  void decide(const ClaimPtr& claiming, std::uint64_t read_at);
+  void look_at_client(const ClaimPtr& claiming, std::uint64_t read_at);
   void learn_queues(const ClaimPtr& claiming);
   void note_holder(Claiming& claiming) const;
   bool is_overtaken(const Claiming& claiming) const;
@@ -103,6 +112,7 @@ class SessionStore {
   void clear_the_way(const ClaimPtr& claiming, const std::optional<SessionRecord>& old,
                      KeyVersion old_version);
   bool is_wanted(const Claiming& claiming) const;
+  void delete_old_queues(const ClaimPtr& claiming, const std::vector<QueueDeletion>& deletions);
   void store_claim(const ClaimPtr& claiming);
   void finish_claim(const ClaimPtr& claiming);
   void take_over_from_rivals(const ClaimPtr& claiming);
