@@ -25,10 +25,13 @@ void await_page(Shard& shard, const std::shared_ptr<std::atomic<bool>>& is_taken
 void SessionHold::claim(SessionRecord wanted, bool clean_start,
                         const std::function<void(bool)>& then) {
   stalls_ = session_.service().stalls(session_.scope().shard().now());
-  nonce_ = nonce_of_claim(session_.scope().shard().wall_time(), wanted.node, ++claims_of_process);
+  Shard& shard = session_.scope().shard();
+  const auto delay = shard.is_in_cluster() ? session_.connection().input_delay().count() : 0;
+  const std::uint64_t came_at = shard.wall_time() - static_cast<std::uint64_t>(delay);
+  nonce_ = nonce_of_claim(came_at, wanted.node, ++claims_of_process);
   const auto claim = std::make_shared<SessionClaim>(
       SessionClaim{session_.client_id(), nonce_, clean_start, std::move(wanted)});
-  Shard& shard = session_.scope().shard();
+  claim->came_at = came_at;
   const bool has_paused = shard.connections().recent_pause().count() != 0;
   claim->follows_pause = has_paused && shard.is_in_cluster() &&
                          !session_.connection().is_fresh(shard.connections().since_pause());
@@ -58,7 +61,7 @@ void SessionHold::send_claim(const ClaimPtr& claim, const std::function<void(boo
     if (!grant) {
       return session_.connection().disconnect(
           mqtt::Reason::kServerUnavailable,
-          "the session could not be stored; the cluster may lack a "
+          "the session could not be stored; a newer connection may have it, the cluster may lack a "
           "majority, or the disk may be full");
     }
     if (!grant->unpermitted_shares.empty())

@@ -249,7 +249,9 @@ void SessionStore::decide(const ClaimPtr& claiming, std::uint64_t read_at) {
   clear_the_way(claiming, old, claiming->seen);
 }
 
-// A client that still waits after a record has been read cannot have gone on to write that record.
+// The client may have given up and written this record through another node. Its socket shows that,
+// unless the network has failed. Then only the times tell, and a wrong clock can but refuse it
+// once.
 void SessionStore::look_at_client(const ClaimPtr& claiming, std::uint64_t read_at) {
   const KeyedIndex::Entry* entry = table_.entry_of(claiming->claim.client_id);
   const std::uint64_t epoch = claiming->checked_epoch = entry->version.epoch;
@@ -258,6 +260,12 @@ void SessionStore::look_at_client(const ClaimPtr& claiming, std::uint64_t read_a
   const bool has_overtaken = is_recent && epoch != claiming->first_epoch &&
                              epoch >= table_.log->first_live_epoch() && !entry->is_tombstone &&
                              !table_.nodes.is_own(record_of(entry).node);
+  constexpr std::uint64_t kSimultaneous = 48;  // Milliseconds.
+  const auto is_after = [entry](std::uint64_t time) {
+    return entry->version.nonce > nonce_of_claim(time + kSimultaneous, {}, 0);
+  };
+  if (has_overtaken && is_after(claiming->claim.came_at) && !is_after(shard_.wall_time()))
+    return claiming->answer(std::nullopt);
   const auto go_on = table_.if_alive([this, claiming, read_at] { decide(claiming, read_at); });
   claiming->claim.look_at_client(shard_.back_here<Claimant>([=](Claimant client) {
     const bool yields = client == Claimant::kHasLeft
@@ -350,7 +358,7 @@ void SessionStore::clear_the_way(const ClaimPtr& claiming, const std::optional<S
   grant.record.is_imported = grant.is_present && (!old || old->is_imported);
   grant.record.has_queues =
       grant.is_present && !lasting_queues(shard_, table_.vhost, claim.client_id).empty();
-  claiming->old_shares = old ? old->shares : ShareCounts::Shares();
+  if (old && !old->shares.empty()) claiming->old_shares = old->shares;
   std::vector<QueueDeletion> deletions;
   for (std::uint8_t qos = 0; qos != 2 && !grant.is_present; ++qos) {
     if (const CatalogQueue* queue =
@@ -387,6 +395,7 @@ void SessionStore::delete_old_queues(const ClaimPtr& claiming,
   SessionRecord fence = claiming->grant.record;
   fence.drop_will();
   fence.expiry = 0;
+  fence.shares = claiming->old_shares;  // Whoever replaces the record deletes their queues.
   table_.write(claiming->claim.client_id, claiming->version, fence, [this, claiming, delete_all] {
     if (!table_.wins(claiming->claim.client_id, claiming->version)) return finish_claim(claiming);
     note_holder(*claiming);
@@ -420,8 +429,10 @@ void SessionStore::finish_claim(const ClaimPtr& claiming) {
   if (!wins) return has_won ? void() : try_claim(claiming);
   const bool was_wanted = is_wanted(*claiming);
   table_.holders[version.nonce] = {client_id, version.epoch, !claiming->grant.is_present};
-  if (!was_wanted) return end_hold(version.nonce, std::nullopt);
-  table_.shares.clean_up(claiming->old_shares, [claiming] { claiming->answer(claiming->grant); });
+  table_.shares.clean_up(claiming->old_shares, table_.if_alive([this, claiming, was_wanted] {
+    was_wanted ? claiming->answer(claiming->grant)
+               : end_hold(claiming->version.nonce, std::nullopt);
+  }));
 }
 
 // The record has no will during the wait, because the client may still be refused.

@@ -43,6 +43,7 @@ struct SessionClaim {
   bool follows_pause = false;
   bool is_abandoned = false;  // The client has left without a further packet.
   Shard::Clock::time_point made_at = Shard::Clock::now();
+  std::uint64_t came_at = 0;  // The wall time at which the CONNECT has reached this machine.
   // Looks at the socket again. It answers on any thread, and not at all if the connection is
   // closing.
   std::function<void(std::function<void(Claimant)>)> look_at_client{};
