@@ -40,4 +40,10 @@ std::optional<std::chrono::milliseconds> age_of_input(int socket) {
   return std::chrono::milliseconds(info->tcpi_last_data_recv);
 }
 
+std::optional<std::chrono::milliseconds> age_of_output(int socket) {
+  const auto info = info_of(socket);
+  if (!info) return std::nullopt;
+  return std::chrono::milliseconds(info->tcpi_last_data_sent);
+}
+
 }  // namespace coney

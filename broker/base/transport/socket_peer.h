@@ -13,5 +13,7 @@ bool has_unread_bytes(int socket);
 bool has_sent_anything(int socket);
 // The time since the kernel has last received bytes, if it tells.
 std::optional<std::chrono::milliseconds> age_of_input(int socket);
+// The time since this machine has last sent data, or else since it has accepted the connection.
+std::optional<std::chrono::milliseconds> age_of_output(int socket);
 
 }  // namespace coney

@@ -167,6 +167,13 @@ Claimant MqttConnection::claimant() {
                                                                          : Claimant::kHasLeft;
 }
 
+// The kernel dates only the last packet. If that is not the CONNECT, the last handshake stands in.
+std::chrono::milliseconds MqttConnection::age_of_connect() {
+  const std::chrono::milliseconds delay = input_delay();
+  if (!has_input_behind_connect_ && !has_unread_bytes(transport().fd())) return delay;
+  return std::max(delay, age_of_output(transport().fd()).value_or(delay));
+}
+
 bool MqttConnection::is_fresh(Shard::Clock::duration within) {
   const auto age = age_of_input(transport().fd());
   return !has_input_behind_connect_ && !peer_has_ended(transport().fd()) && age && *age <= within;

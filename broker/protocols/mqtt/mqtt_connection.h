@@ -37,6 +37,7 @@ class MqttConnection final : public ClientConnection {
   void send(std::string_view packet);
   // Asks the socket whether the client still waits for CONNACK.
   Claimant claimant();
+  std::chrono::milliseconds age_of_connect();
   // When the present PUBLISH has arrived, if it may have waited while the node stood still.
   std::optional<Shard::Clock::time_point> arrival_in_pause(std::uint8_t qos);
   // The CONNECT has reached this machine within that time, and its client awaits the answer.
