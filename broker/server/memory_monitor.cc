@@ -20,11 +20,21 @@ std::uint64_t limit_in(const std::string& path) {
   return std::ifstream(path) >> bytes ? bytes : kNoLimit;
 }
 
+// With version 1, a container sees the limits of the groups around it only here.
+std::uint64_t inherited_limit(const std::string& group) {
+  std::ifstream statistics(group + "/memory.stat");
+  std::uint64_t bytes = 0;
+  for (std::string name; statistics >> name >> bytes;) {
+    if (name == "hierarchical_memory_limit") return bytes;
+  }
+  return kNoLimit;
+}
+
 std::uint64_t control_group_limit(const std::string& root) {
   std::uint64_t lowest = kNoLimit;
   for (const std::string& group : control_groups(root, "memory")) {
-    lowest = std::min(
-        {lowest, limit_in(group + "/memory.max"), limit_in(group + "/memory.limit_in_bytes")});
+    lowest = std::min({lowest, limit_in(group + "/memory.max"), limit_in(group + "/memory.high"),
+                       inherited_limit(group), limit_in(group + "/memory.limit_in_bytes")});
   }
   return lowest;
 }

@@ -64,6 +64,18 @@ TEST_F(ControlGroups, ContainerSeesItsOwnGroupAsTheRoot) {
   EXPECT_EQ(memory(), 1'000'000u);
 }
 
+TEST_F(ControlGroups, TheThrottlingLimitCounts) {
+  write("proc/self/cgroup", "0::/a/b\n");
+  write("sys/fs/cgroup/a/memory.high", "1000000\n");
+  EXPECT_EQ(memory(), 1'000'000u);
+}
+
+TEST_F(ControlGroups, AContainerOfVersion1InheritsItsParentsLimit) {
+  write("proc/self/cgroup", "4:memory:/task/container\n");
+  write("sys/fs/cgroup/memory/memory.stat", "rss 0\nhierarchical_memory_limit 1000000\n");
+  EXPECT_EQ(memory(), 1'000'000u);
+}
+
 TEST_F(ControlGroups, MaxIsNoLimit) {
   write("proc/self/cgroup", "0::/a\n");
   write("sys/fs/cgroup/a/memory.max", "max\n");
