@@ -115,7 +115,7 @@ SUITES = (
           own_brokers=True,
           side_by_side=_scripts("alerts cluster_backups formation incidents damage guarantees membership operating "
                                 "check backups streams lost_logs lost_majority released moves mqtt_clients "
-                                "amqp10_clients stream_operators inbox search watches length_limits epochs")),
+                                "amqp10_clients stream_operators inbox search watches length_limits epochs budget")),
     Suite("healthy", "findings while Celery, Spring AMQP and MassTransit's traffic go through a rolling restart",
           ((*PYTHON, "check.py"),), (*INSTALL_PYTHON, INSTALL_MAVEN, ("../java/compile", "{cache}")),
           ("requirements.txt", "pom.xml", "Shop.java"), ("python3:python3-venv", *NEEDS_JAVA), patience=600,

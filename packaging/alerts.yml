@@ -54,6 +54,11 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations: {summary: "The node {{ $labels.name }} is running out of file descriptors."}
+      - alert: ConeyVhostLimit
+        expr: max without (instance, pod, severity) (coney_finding{kind="vhost_limit"})
+        for: 1m
+        labels: {severity: warning}
+        annotations: {summary: "The vhost {{ $labels.vhost }} is at or near its limit {{ $labels.name }}."}
       - alert: ConeyClockDiffers
         expr: max without (instance, pod, severity) (coney_finding{kind="clock_differs"})
         for: 1m

@@ -35,6 +35,8 @@ inline constexpr std::uint64_t kStreams = 8;
 inline constexpr std::uint64_t kTransfers = 9;
 // Streams and keyed logs refuse what a replaced client has sent.
 inline constexpr std::uint64_t kEpochs = 9;
+// Nodes tell the use of their vhosts, and the heartbeats of an idle group become ever rarer.
+inline constexpr std::uint64_t kBudgets = 9;
 // The version of this program. It must also rise with each new version of StoredMessage.
 inline constexpr std::uint64_t kCurrent = 9;
 

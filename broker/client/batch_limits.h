@@ -25,6 +25,9 @@ class BatchLimit {
       : bytes_(std::min(kMostCopiedBytes / std::max<std::size_t>(copies, 1),
                         kMostEnqueuedBytes / queues)) {}
 
+  // A batch has at most a small part of so many messages, because each has dozens of bytes.
+  void fit_to_rate(std::size_t messages) { bytes_ = std::min(bytes_, messages); }
+
   bool is_full(const MessageBatch& batch) const {
     return batch.size() >= kMostMessages || batch.bytes() >= bytes_;
   }

@@ -29,10 +29,18 @@ std::optional<ProtocolError> ChannelTable::count_one_more() {
   const std::string& name = connection_.identity().user;
   const User* user = shard.catalog().find_user(name);
   const auto limit = user ? user->record->max_channels : std::nullopt;
+  const std::optional<std::uint64_t> most = shard.config().channel_max_per_node;
+  if (!shard.server().limits->add_node_channel(most)) {
+    return connection_error(ReplyCode::kNotAllowed,
+                            "number of channels opened on node '" + shard.server().node_name +
+                                "' has reached the maximum allowed limit of " +
+                                std::to_string(*most));
+  }
   if (shard.server().limits->add_user_channel(name, limit)) {
     ++counted_;
     return std::nullopt;
   }
+  shard.server().limits->remove_node_channels(1);
   return connection_error(ReplyCode::kNotAllowed,
                           "number of channels opened for user '" + name +
                               "' has reached the maximum allowed user limit of " +

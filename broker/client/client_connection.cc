@@ -125,6 +125,8 @@ void ClientConnection::open(Heartbeats heartbeats) {
   state_ = State::kRunning;
   is_admitted_ = true;
   heartbeats_ = heartbeats;
+  meter_ = shard_->meter_of(identity_.vhost);
+  heed_quota();
   deadline_ = {};
   if (ShardStats* stats = shard_->stats()) {
     auto facts = std::make_shared<ConnectionFacts>(facts_of(identity_));
@@ -357,6 +359,7 @@ void ClientConnection::tick(Shard::Clock::time_point now) {
     go_on();
   }
   if (large_frame_ || !input_.empty()) watch_unfinished_input(now);
+  if (state_ == State::kRunning && !removed_) heed_quota();
   if (state_ != State::kRunning || removed_) return;
   if (flow_.tick()) {
     changed();

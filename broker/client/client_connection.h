@@ -25,6 +25,7 @@
 #include "broker/client/flow_control.h"
 #include "broker/client/input_buffer.h"
 #include "broker/client/unfinished_frames.h"
+#include "broker/model/stats/vhost_meter.h"
 #include "broker/queue/interfaces/consumer_gate.h"
 #include "broker/shard/shard.h"
 #include "broker/shard/shard_client.h"
@@ -94,6 +95,12 @@ class ClientConnection : public ShardClient {
     return state_ == State::kRunning && !flow_.has_alarm() && !requests_.has_commands() &&
            !requests_.awaits_answer() && !flow_.stops_parsing() && !removed_;
   }
+  // Counts messages against the vhost's limits, which may stop the parsing.
+  void count_published(std::uint64_t messages) {
+    quota_ == VhostQuota() ? void(unmetered_ += messages) : charge(messages);
+  }
+  const VhostQuota& quota() const { return quota_; }
+  bool is_over_quota() const { return !exceeded_limit_.empty(); }
   // Stops parsing and reading, for a reason that only the protocol knows.
   void hold_input() { is_input_held_ = true; }
   // If the input is held, take() is called again in the next turn. It may hold the input again.
@@ -208,6 +215,10 @@ class ClientConnection : public ShardClient {
   void parse(std::string_view bytes);
   void count_unfinished_frame();
   void await_turn();
+  // client_connection_quota.cc
+  void charge(std::uint64_t messages);
+  void heed_quota();
+  void heed_quota_after(Shard::Clock::duration delay);
   void watch_unfinished_input(Shard::Clock::time_point now);
   void read_again();
   void go_on();  // Parses what waits, and then reads again.
@@ -252,6 +263,11 @@ class ClientConnection : public ShardClient {
   std::size_t told_buffered_ = 0, untold_received_ = 0;
   std::size_t unread_deliveries_ = 0;  // So much of the output may be messages.
   FlowControl flow_;
+  std::shared_ptr<VhostMeter> meter_;  // Is null until the connection is open.
+  VhostQuota quota_;
+  std::uint64_t unmetered_ = 0;
+  Shard::Clock::time_point slowed_until_{};
+  std::string_view exceeded_limit_;
   ClientRequests requests_{*this};
   ChannelTable channels_{*this};
 

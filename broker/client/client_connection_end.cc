@@ -23,6 +23,7 @@ ClientConnection::~ClientConnection() {
   channels_.clear();
   tell_closed();
   delete_exclusive_queues();
+  if (meter_) meter_->count(unmetered_);
   if (is_admitted_) Admission::leave(*shard_->server().limits, identity_);
 }
 

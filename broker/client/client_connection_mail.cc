@@ -42,12 +42,14 @@ void ClientConnection::on_confirm(const ConfirmMail& mail) {
 
 // ---- alarms ----
 
+// A limit of a vhost is an alarm for its own connections.
 void ClientConnection::on_alarm(const std::string& reason) {
   if (is_ending()) return;
-  flow_.set_alarm(reason);
+  flow_.set_alarm(
+      is_over_quota() ? "the vhost has reached its limit " + std::string(exceeded_limit_) : reason);
   changed();
   const bool stops_them = stops_publishers();
-  if (reason.empty()) return unblock();
+  if (!flow_.has_alarm()) return unblock();
   if (stops_them) return;
   // A publisher that is not being read would never come to its next message.
   bool publishes = flow_.waits_as_publisher();

@@ -101,6 +101,7 @@ void ConnectionLimits::remove_vhost_connection(std::string_view vhost) {
 }
 void ConnectionLimits::remove_user_channels(std::string_view user, std::int64_t count) {
   remove(&ConnectionCounts::channels, user, count);
+  remove_node_channels(static_cast<std::uint64_t>(count));
 }
 
 }  // namespace coney

@@ -31,6 +31,12 @@ class ConnectionLimits {
   bool add_user_connection(std::string_view user, std::optional<std::int64_t> limit);
   bool add_vhost_connection(std::string_view vhost, std::optional<std::int64_t> limit);
   bool add_user_channel(std::string_view user, std::optional<std::int64_t> limit);
+  bool add_node_channel(std::optional<std::uint64_t> limit) {
+    if (++channels_ <= limit.value_or(UINT64_MAX)) return true;
+    --channels_;
+    return false;
+  }
+  void remove_node_channels(std::uint64_t count) { channels_ -= count; }
   bool add_protocol_connection(ClientProtocol protocol, std::optional<std::uint64_t> limit);
   std::uint64_t protocol_connections(ClientProtocol protocol);
   void remove_protocol_connection(ClientProtocol protocol);
@@ -66,6 +72,7 @@ class ConnectionLimits {
   UnfinishedFrames unfinished_frames_;
   SpareMemory spare_memory_;
   OpenTransactions open_transactions_;
+  std::atomic<std::uint64_t> channels_{0};
   std::mutex mutex_;
   std::int64_t node_ = 0;
   std::array<std::uint64_t, kProtocolTraits.size()> of_protocols_{};

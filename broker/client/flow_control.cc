@@ -41,7 +41,7 @@ void FlowControl::set_alarm_elsewhere(const std::string& reason) {
 
 void FlowControl::lift() {
   alarm_.clear();
-  is_blocked_ = false;
+  is_blocked_ = is_slowed_ = false;
   credit_used_ = 0;
 }
 

@@ -21,7 +21,7 @@ class FlowControl {
   static constexpr std::uint8_t kTicksInFlow = 4;
 
   // Not even the bytes that were read already may be handled.
-  bool stops_parsing() const { return is_out_of_credit() || is_blocked_ || waits_for_storage_; }
+  bool stops_parsing() const { return is_blocked_ || waits_as_publisher(); }
   // No more bytes may be read.
   bool waits_for_consumers() const {
     return is_held_ || ((ticks_in_flow_ != 0 || outruns_) && credit_used_ >= kCreditInFlow);
@@ -44,6 +44,10 @@ class FlowControl {
   bool wait_for_storage() { return !std::exchange(waits_for_storage_, true); }
   void storage_is_ready() { waits_for_storage_ = false; }
 
+  // ---- the vhost's rate ----
+  // Returns whether the connection was slowed before.
+  bool set_slowed(bool is_slowed) { return std::exchange(is_slowed_, is_slowed); }
+
   // ---- alarms; see ShardClient ----
   void set_alarm(const std::string& reason) { alarm_ = reason; }
   void set_alarm_elsewhere(const std::string& reason);
@@ -54,7 +58,7 @@ class FlowControl {
   }
   const std::string& alarm_reason() const { return alarm_.empty() ? alarm_elsewhere_ : alarm_; }
   // The client has published, and is not read because of it.
-  bool waits_as_publisher() const { return waits_for_storage_ || is_out_of_credit(); }
+  bool waits_as_publisher() const { return waits_for_storage_ || is_slowed_ || is_out_of_credit(); }
   bool is_blocked() const { return is_blocked_; }
   // Both return whether they have changed is_blocked(). An alarm prevents unblock().
   bool block() { return !std::exchange(is_blocked_, true); }
@@ -69,6 +73,7 @@ class FlowControl {
   std::uint64_t credit_used_ = 0;
   bool is_blocked_ = false;
   bool waits_for_storage_ = false;
+  bool is_slowed_ = false;
   bool is_held_ = false;
   bool consumes_ = false;
   bool outruns_ = false;  // The last credit has said that consumers are behind.

@@ -156,6 +156,8 @@ void Router::take_route(const std::shared_ptr<ExchangeCounters>& exchange) {
   };
   route_.has_lasting_queues = queues > 1 && count(lasts) > 1;
   route_.batch_limit = queues > 1 ? BatchLimit(queues, count(copies)) : BatchLimit();
+  if (const std::int64_t rate = client_.connection().quota().publish_rate; rate > 0)
+    route_.batch_limit.fit_to_rate(static_cast<std::size_t>(rate));
 }
 
 // ---- on its way ----
@@ -193,12 +195,14 @@ void Router::send(MessageBatch&& messages, const std::vector<QueueId>& queues) {
 }
 
 void Router::send_batch() {
+  client_.connection().count_published(batch_.size());
   stats_.published(route_.exchange, route_.queues.size(), batch_.size());
   send(std::exchange(batch_, {}), route_.queues);
 }
 
 void Router::dispatch(MessageRef&& message, bool mandatory, Requesters requesters) {
   mandatory = mandatory && !route_.has_absent_queues;
+  client_.connection().count_published(1);
   stats_.published(route_.exchange, route_.queues.size(), 1);
   client_.shard().counters().count_messages(protocol_, message->body().size(), 1);
   if (uncommitted_.transactional) {
@@ -225,6 +229,7 @@ void Router::publish(Uncommitted::Publish& work) {
 PublishSequence Router::publish_run(QueueId stream, MessageRef run, std::uint32_t messages) {
   assert(tracks_confirms() && messages != 0);
   stats_.published_to(stream, messages);
+  client_.connection().count_published(messages);
   client_.connection().affinity().note(stream.shard, messages - 1);
   further_unconfirmed_ += messages - 1;
   await_confirms(1, 1);

@@ -157,6 +157,7 @@ void Cluster::connected(NodeNumber node, const LinkGreeting& peer) {
   version_.connected(node, peer.version);
   tell_shards({node, true, static_cast<unsigned>(peer.shards)});
   metadata_->connected(node, peer);
+  meters_->node_linked();
   if (listener_) listener_->link_changed(node, true);
   std::lock_guard lock(mutex_);
   if (!alarm_.empty()) send_metadata(node, link_message(LinkMessage::kAlarm, alarm_));
@@ -170,6 +171,7 @@ void Cluster::disconnected(NodeNumber node) {
   metadata_->disconnected(node);
   handover_->link_lost();
   limits_->set_elsewhere(node, {});
+  meters_->node_lost(node);
   stream_addresses_->set_other(node, {});
   if (listener_) listener_->link_changed(node, false);
 }
@@ -195,6 +197,17 @@ void Cluster::tell_counts() {
   std::lock_guard lock(mutex_);
   counts_ = encode_counts(*counts);
   tell_all(link_message(LinkMessage::kConnectionCounts, counts_));
+}
+
+void Cluster::tell_vhost_use() {
+  const std::string news = meters_->take_news();
+  if (news.empty()) return;
+  std::lock_guard lock(mutex_);
+  for (const NodeRecord& node : nodes_) {
+    if (node.number != self() && is_connected(node.number) &&
+        version_.has(node.number, link_version::kBudgets))
+      send_metadata(node.number, link_message(LinkMessage::kVhostUse, news));
+  }
 }
 
 void Cluster::share(StreamAddresses& addresses) {
@@ -234,6 +247,8 @@ void Cluster::received(NodeNumber node, Lane lane, Payload message) {
     case LinkMessage::kConnectionCounts:
       if (auto counts = decode_counts(rest)) limits_->set_elsewhere(node, std::move(*counts));
       return;
+    case LinkMessage::kVhostUse:
+      return meters_->hear(node, rest, std::chrono::steady_clock::now());
     case LinkMessage::kStreamAddresses:
       if (auto told = decode_addresses(rest)) stream_addresses_->set_other(node, std::move(*told));
       return;

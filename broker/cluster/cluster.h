@@ -22,6 +22,7 @@
 #include "broker/cluster/node_listener.h"
 #include "broker/cluster/vote_handover.h"
 #include "broker/config/config.h"
+#include "broker/model/stats/vhost_meters.h"
 #include "broker/queue/wire/shared_messages.h"
 #include "broker/shard/peer_links.h"
 #include "persistence/directory/data_directory.h"
@@ -82,6 +83,9 @@ class Cluster final : public PeerLinks, public MeshEvents, public MetadataLinks 
   void share(ConnectionLimits& limits) { limits_ = &limits; }
   // Sends this node's connection counts to the other nodes if they have changed. Call it regularly.
   void tell_counts();
+  // The same for what the vhosts store and publish.
+  void share(std::shared_ptr<VhostMeters> meters) { meters_ = std::move(meters); }
+  void tell_vhost_use();
   // Keeps the other nodes' part of `addresses` current. Call it before start().
   void share(StreamAddresses& addresses);
   // Sends this node's part to the other nodes. Call it after each change; any thread.
@@ -148,7 +152,8 @@ class Cluster final : public PeerLinks, public MeshEvents, public MetadataLinks 
   mutable std::mutex mutex_;
   std::vector<NodeRecord> nodes_;  // guarded by mutex_
   std::string alarm_;              // guarded by mutex_
-  std::string counts_;             // The connection counts last sent; guarded by mutex_.
+  std::shared_ptr<VhostMeters> meters_;
+  std::string counts_;  // The connection counts last sent; guarded by mutex_.
 };
 
 }  // namespace coney

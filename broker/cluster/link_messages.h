@@ -26,6 +26,7 @@ enum class LinkMessage : std::uint8_t {
   kNodeList = 9,
   kDeclaration = 10,  // See broker/topology/remote_declarations.h.
 
+  kVhostUse = 0x7B,         // See VhostMeters::take_news().
   kStreamAddresses = 0x7C,  // See advertised_addresses.h.
   kStopping = 0x7D,         // The sender is about to stop; see vote_handover.h.
   kOvertakingBatch = 0x7E,  // Mail for a shard that must not wait behind other mail.

@@ -67,6 +67,7 @@ struct VhostDefaults {
     std::string vhost_pattern = ".*";
     std::optional<std::int64_t> max_connections;
     std::optional<std::int64_t> max_queues;
+    std::optional<std::int64_t> max_stored_bytes{}, max_publish_rate{};
     bool operator==(const Limits&) const = default;
   };
   struct OperatorPolicy {
@@ -80,6 +81,12 @@ struct VhostDefaults {
   std::map<std::string, Limits> limits;
   std::map<std::string, OperatorPolicy> policies;
   bool operator==(const VhostDefaults&) const = default;
+};
+
+// For the whole cluster. Unset: no limit.
+struct ObjectLimits {
+  std::optional<uint64_t> vhosts, queues, exchanges;
+  bool operator==(const ObjectLimits&) const = default;
 };
 
 // A limit that is either a number of bytes or a share of the memory that this process may use; the
@@ -183,8 +190,10 @@ struct Config {
   uint32_t initial_frame_max = 8'192;                      // bytes, until tuned
   uint16_t channel_max = 2'047;                            // 0: no limit
   std::optional<uint64_t> connection_max;                  // unset: no limit
-  uint32_t max_message_size = 134'217'728;                 // bytes of body; RabbitMQ: 16 MiB
-  std::optional<uint32_t> consumer_max_per_channel;        // unset: no limit
+  std::optional<uint64_t> channel_max_per_node;
+  ObjectLimits object_limits;
+  uint32_t max_message_size = 134'217'728;           // bytes of body; RabbitMQ: 16 MiB
+  std::optional<uint32_t> consumer_max_per_channel;  // unset: no limit
   // A new channel begins as if it had received basic.qos with these values.
   uint16_t default_prefetch = 0;
   bool default_prefetch_is_global = false;

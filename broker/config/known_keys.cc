@@ -14,7 +14,6 @@ constexpr std::string_view kKnown[] = {
     "socket_writer.gc_threshold",
     "reverse_dns_lookups",
     "ranch_connection_max",
-    "channel_max_per_node",
     "channel_tx_message_max",
     "msx_message_size",
     "tcp_listen_options",
@@ -64,9 +63,6 @@ constexpr std::string_view kKnown[] = {
     "default_policies.operator.$id.classic_queues.ha_sync_mode",
 
     // Limits, memory, statistics
-    "vhost_max",
-    "cluster_queue_limit",
-    "cluster_exchange_limit",
     "vm_memory_high_watermark_paging_ratio",
     "vm_memory_calculation_strategy",
     "memory_monitor_interval",

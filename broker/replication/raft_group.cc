@@ -210,7 +210,7 @@ void RaftGroup::hear_leader(RaftMessage& message, Milliseconds now) {
     heard_ = now;
     early_request_.reset();
     shared_ = message.shared;
-    clock_.set_slowdown(message.quiescent ? options_.slowdown : 1, now);
+    message.quiescent ? slow_down(now) : clock_.set_slowdown(1, now);
   }
   if (message.kind == kEngineAppendResult && message.term == term() && leads())
     heard_by_[message.from] = std::max(heard_by_[message.from], message.leader_time);

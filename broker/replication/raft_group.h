@@ -57,6 +57,8 @@ struct RaftLimits {
   std::size_t window = std::size_t{8} << 20;
   // No entries are kept for these members, so they get snapshots.
   std::vector<MemberId> left_behind{};
+  // The longer a group is quiescent, the further its slowdown grows towards this.
+  unsigned slowdown = 0;
 };
 
 struct RaftOptions {
@@ -212,6 +214,7 @@ class RaftGroup {
 
   bool keeps(RaftRule rule) const { return options_.rules.keeps(rule); }
   const RaftEntry& at(RaftIndex index) const { return entries_[index - first_]; }
+  void slow_down(Milliseconds now);
   // How long a follower waits for a silent leader.
   Milliseconds patience() const { return Milliseconds{options_.election} * clock_.slowdown(); }
   void stand_alone(GroupStart& start);
@@ -306,6 +309,7 @@ class RaftGroup {
   std::size_t entry_bytes_ = 0, kept_bytes_ = 0;  // Of all entries_, and of the applied ones.
   RaftIndex shared_ = 0;                          // The leader's latest RaftMessage::shared.
 
+  Milliseconds quiescent_since_ = 0;
   Milliseconds used_at_ = 0;   // Leader only: see stay_awake().
   Milliseconds looks_at_ = 0;  // Leader only: when look_at_members() is due.
   // A vote request from a member that lost the leader before this member did.

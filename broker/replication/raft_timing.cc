@@ -40,7 +40,7 @@ void RaftGroup::tick(Milliseconds now) {
   }
   if (leads() && !coney_engine_transferring(engine_) && handed_over_ == last())
     submit_entry({term(), RaftEntry::Kind::kNothing, nullptr}, now);
-  if (leads() && !is_quiescent()) look_at_members(now);
+  if (leads()) is_quiescent() ? slow_down(now) : look_at_members(now);
   end_fast_election();
 }
 
@@ -140,13 +140,24 @@ void RaftGroup::look_at_members(Milliseconds now) {
   looks_at_ = now + options_.heartbeat;
   const bool is_unused = options_.quiesce_after != 0 && now >= used_at_ + options_.quiesce_after;
   if (is_unused && shared() == last() && holds_lease(now)) {
-    clock_.set_slowdown(options_.slowdown, now);
+    slow_down(now);
     return beat_all(now);
   }
   // The heartbeat of a silent member may be stuck behind a large message.
   for (const auto& [member, heard] : heard_by_) {
     if (now > heard + options_.heartbeat * 3 / 2) beat(member, now);
   }
+}
+
+// After the first three heartbeats, each interval is twice the last. Followers do the same
+// calculation, and their election timeout leaves room for a difference.
+void RaftGroup::slow_down(Milliseconds now) {
+  if (!is_quiescent()) quiescent_since_ = now;
+  const std::uint64_t beats = (now - quiescent_since_) / options_.heartbeat;
+  const std::uint64_t grown = beats - std::min(beats, 2 * std::uint64_t{options_.slowdown});
+  const auto limited =
+      static_cast<unsigned>(std::min<std::uint64_t>(grown, options_.limits.slowdown));
+  clock_.set_slowdown(std::max(options_.slowdown, limited), now);
 }
 
 void RaftGroup::stay_awake(Milliseconds now) {

@@ -214,6 +214,7 @@ NodeParts::Failure NodeParts::open_cluster() {
   context_.cluster = {cluster_->self(), cluster_->member(),           cluster_->incarnation(),
                       cluster_.get(),   cluster_->first_generation(), cluster_->lost()};
   cluster_->share(limits_);
+  cluster_->share(context_.meters);
   cluster_->share(*context_.stream_addresses);
   for (const auto& extension : extensions_) {
     if (NodeListener* listener = extension->node_listener()) cluster_->listen(*listener);
@@ -261,6 +262,7 @@ NodeParts::Failure NodeParts::load_topology() {
                             cluster_->first_generation() + 1, cluster_->is_alone());
   }
   topology_->set_vhost_defaults(context_.config.vhost_defaults);
+  topology_->set_object_limits(context_.config.object_limits);
   topology_->set_short_backlog(context_.config.mqtt.qos0_backlog);
   topology_->set_event_vhost(context_.config.event_vhost());
   if (context_.config.spreads_leaders) topology_->spread_leaders();

@@ -107,9 +107,11 @@ bool ResourceMonitor::check_memory() {
   context_.limits->spare_memory().measured(used, alarms_.memory.limit());
   const AlarmTransition transition = alarms_.memory.update(used);
   // This thread has read the log at the start, and the shards may have freed those messages.
-  if (alarms_.memory.raised()) release_free_memory();
+  const MemoryBudget& budget = node_.storage->budget();
+  if (alarms_.memory.raised() || budget.has_evicted_lately()) release_free_memory();
   announce_alarm("memory", transition);
   status_.set_memory(used, alarms_.memory);
+  status_.set_caches(budget);
   const double limit = mebibytes(alarms_.memory.limit());
   if (transition == AlarmTransition::kRaised) {
     log::warning(log::Category::kDefault,

@@ -160,6 +160,7 @@ void Server::serve() {
     watch_shards();
     check_alarms();
     context().logins->tick();
+    context().meters->tick(std::chrono::steady_clock::now());
     if (Cluster* cluster = parts_->cluster()) watch_cluster(*cluster, checks);
     const bool reload = signal == SIGHUP || checks % kChecksPerCertificateCheck == 0;
     if (reload) parts_->listeners().reload_credentials();
@@ -183,6 +184,7 @@ int Server::await_next_check() {
 
 void Server::watch_cluster(Cluster& cluster, unsigned checks) {
   cluster.tell_counts();
+  cluster.tell_vhost_use();
   if (cluster.must_rejoin()) {
     starts_again_ = true;
     return pause();

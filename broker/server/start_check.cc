@@ -125,6 +125,7 @@ class StartCheck {
       if (stored && topology.import(stored->definitions)) return;
     }
     topology.set_vhost_defaults(config_.vhost_defaults);
+    topology.set_object_limits(config_.object_limits);
     const auto warn = [this](const std::string& source, const std::vector<std::string>& warnings) {
       for (const std::string& each : warnings) loaded_.warnings.push_back({source, each});
     };

@@ -30,7 +30,7 @@ Queue& QueueTable::put(std::unique_ptr<Queue> queue) {
 
 // Each queue is visited every ten seconds, unless there are very many.
 void QueueTable::compact_some() {
-  constexpr std::size_t kTicksPerRound = 40, kMostPerTick = 5000;
+  constexpr std::size_t kTicksPerRound = 40, kMostPerTick = 250;
   std::size_t count = std::min(slots_.size() / kTicksPerRound + 1, kMostPerTick);
   for (; count != 0 && !slots_.empty(); --count) {
     next_to_compact_ = (next_to_compact_ + 1) % slots_.size();

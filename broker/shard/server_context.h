@@ -17,6 +17,7 @@
 #include "broker/base/transport/transport.h"
 #include "broker/base/transport/trusted_sources.h"
 #include "broker/config/config.h"
+#include "broker/model/stats/vhost_meters.h"
 #include "broker/model/trace/audit_event.h"
 #include "broker/shard/shard_client.h"
 #include "broker/shard/stream_addresses.h"
@@ -74,6 +75,7 @@ struct ServerContext {
   std::vector<ListenerContext> listeners;  // In the order of Server::endpoints().
   TrustedSources trusted_proxies;
   ConnectionLimits* limits = nullptr;
+  std::shared_ptr<VhostMeters> meters = std::make_shared<VhostMeters>();
   LiveSettings* live = nullptr;
   Logins* logins = nullptr;
   // Pointers to the objects that protocols keep for the whole node, one of each type.

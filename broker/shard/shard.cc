@@ -137,7 +137,8 @@ void Shard::tick() {
   for (int n = alarm_.empty() ? 1 : 10; n != 0; --n) queues_->compact_some();
   storage_->tick();
   if (stats_) stats_->tick();
-  if (!alarm_.empty()) release_free_memory();  // or the alarm would not see what was consumed
+  // Otherwise the next measurement would not show what was consumed or evicted.
+  if (!alarm_.empty() || storage_->cache().has_freed_memory()) release_free_memory();
 }
 
 void Shard::run_later(std::function<void()> task) {

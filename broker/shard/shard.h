@@ -135,6 +135,7 @@ class Shard final : public QueueHost {
   void queue_serves(QueueId queue) override;
   void tell_of_changes(QueueId queue) override;
   void delete_queue(QueueId id, std::string_view reason) override;
+  std::shared_ptr<VhostMeter> meter_of(const std::string& vhost) override;
 
  private:
   friend class ShardMoves;  // It takes turns for two shards, to move a connection between them.

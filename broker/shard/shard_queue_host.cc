@@ -1,5 +1,6 @@
 // The services of a shard for its queues: clocks, and the routes from a queue to its clients.
 
+#include "broker/model/stats/vhost_meters.h"
 #include "broker/queue/interfaces/consumer_gate.h"
 #include "broker/shard/outbox.h"
 #include "broker/shard/server_context.h"
@@ -123,6 +124,10 @@ void Shard::confirm(const ConfirmMail& confirm) {
   } else if (ShardClient* client = connections_->find(publisher)) {
     client->on_confirm(confirm);
   }
+}
+
+std::shared_ptr<VhostMeter> Shard::meter_of(const std::string& vhost) {
+  return server().meters->of(vhost);
 }
 
 }  // namespace coney

@@ -10,6 +10,7 @@
 #include "broker/shard/shard_groups.h"
 #include "broker/shard/shard_requests.h"
 #include "broker/shard/shard_stats.h"
+#include "broker/topology/vhost_quota.h"
 
 namespace coney {
 namespace {
@@ -31,6 +32,16 @@ ShardQueues::ShardQueues(Shard& shard, EventLoop& loop, Shard::Clock::time_point
 
 namespace {
 
+void follow_quota(Shard& shard, const Change& change) {
+  const auto update = [&shard](const std::string& name) {
+    const Vhost* vhost = shard.catalog().find_vhost(name);
+    shard.meter_of(name)->set_quota(vhost ? quota_of(*vhost) : VhostQuota());
+  };
+  if (const auto* put = std::get_if<ParameterPut>(&change)) update(put->record->vhost);
+  if (const auto* removed = std::get_if<ParameterRemoved>(&change)) update(removed->vhost);
+  if (const auto* removed = std::get_if<VhostRemoved>(&change)) update(removed->name);
+}
+
 bool deletes_stream(const Catalog& catalog, const Change& change) {
   const auto* removed = std::get_if<QueueRemoved>(&change);
   const Vhost* vhost = removed ? catalog.find_vhost(removed->vhost) : nullptr;
@@ -46,6 +57,7 @@ void ShardQueues::apply(const Changes& changes) {
     if (groups()) forget_groups(change);
     has_deleted_stream = has_deleted_stream || deletes_stream(shard_.catalog(), change);
     shard_.catalog().apply(change);
+    if (index_of(shard_.id()) == 0) follow_quota(shard_, change);
     const bool is_of_node =
         std::holds_alternative<NodePut>(change) || std::holds_alternative<NodeRemoved>(change);
     if (groups() && is_of_node) groups()->nodes_changed();

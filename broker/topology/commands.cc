@@ -5,6 +5,7 @@
 #include "broker/model/arguments/resource_text.h"
 #include "broker/model/exchange/exchange_type.h"
 #include "broker/topology/execute_administration.h"
+#include "broker/topology/object_limits.h"
 #include "broker/topology/queue_members.h"
 #include "broker/topology/topic_access.h"
 
@@ -97,6 +98,8 @@ TopologyAnswer Execution::operator()(const DeclareExchange& command) {
   }
   if (auto fault = check_deduplication(record.arguments, exchange_text(record.name, record.vhost)))
     return failed(from_fault(*fault));
+  if (auto fault = check_room(catalog_, state_.object_limits(), record))
+    return failed(channel_error(ReplyCode::kPreconditionFailed, *fault));
   state_.apply(ExchangePut{share(record)});
   return {};
 }
@@ -147,6 +150,8 @@ TopologyAnswer Execution::operator()(const DeclareQueue& command) {
                                     std::to_string(*limit) + ") is reached",
                                 ErrorKind::kQueueLimit));
   }
+  if (auto fault = check_room(catalog_, state_.object_limits(), record))
+    return failed(channel_error(ReplyCode::kPreconditionFailed, *fault, ErrorKind::kQueueLimit));
   state_.apply(QueuePut{share(record), state_.slots().allocate(command.near), command.owner});
   return {};
 }

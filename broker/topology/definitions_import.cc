@@ -9,10 +9,12 @@
 #include "broker/model/arguments/resource_text.h"
 #include "broker/model/exchange/exchange_type.h"
 #include "broker/model/policy/policy_check.h"
+#include "broker/topology/object_limits.h"
 #include "broker/topology/own_parameters.h"
 #include "broker/topology/parameter_component.h"
 #include "broker/topology/predeclared_exchanges.h"
 #include "broker/topology/record_checks.h"
+#include "broker/topology/vhost_quota.h"
 #include "broker/topology/without_effect.h"
 
 namespace coney {
@@ -26,7 +28,10 @@ class Import {
       : state_(state), catalog_(state.catalog()), warnings_(warnings) {}
 
   Fault run(const Definitions& all) {
-    for (const auto& record : all.vhosts) add(record);
+    for (const auto& record : all.vhosts) {
+      if (auto fault = check_room(catalog_, state_.object_limits(), record)) return fault;
+      add(record);
+    }
     state_.provide_event_exchange();
     const std::vector<PermissionRecord> first = of_new_users(all.first_permissions);
     for (const auto& record : all.users) add(record);
@@ -118,7 +123,11 @@ class Import {
       return std::nullopt;
     }
     VhostRecord vhost = *catalog_.find_vhost(record.vhost)->record;
-    for (const auto& [name, value] : limits_from_json(record.value)) {
+    Limits limits = limits_from_json(record.value);
+    Limits quota = quota_limits_of(*catalog_.find_vhost(record.vhost));
+    split_off_quota(limits, quota);
+    put_quota(state_, record.vhost, quota);
+    for (const auto& [name, value] : limits) {
       (name == "max-queues" ? vhost.max_queues : vhost.max_connections) = value;
     }
     put_vhost(state_, vhost);
@@ -156,6 +165,7 @@ class Import {
     auto fault = check_alternate_exchange(record.vhost, record.name, record.arguments);
     if (!fault) fault = check_exchange_declare(*type, record.arguments);
     if (fault) return text + ": " + fault->text;
+    if (auto full = check_room(catalog_, state_.object_limits(), record)) return full;
     state_.apply(ExchangePut{share(record)});
     return std::nullopt;
   }
@@ -180,6 +190,10 @@ class Import {
                                           .arguments = record.arguments,
                                           .default_type = *type});
     if (!checked) return text + ": " + checked.error().text;
+    if (auto full = check_room(catalog_, state_.object_limits(), record)) {
+      warnings_.push_back(*full);  // RabbitMQ leaves the queue out, too.
+      return std::nullopt;
+    }
     QueueRecord queue = record;
     queue.type = queue_type_name(checked->settings.type);
     queue.arguments = std::move(checked->table);
@@ -280,8 +294,9 @@ void put_vhost(TopologyState& state, const VhostRecord& record) {
     return state.apply(VhostPut{share(record)});
   }
   VhostRecord limited = record;
-  state.new_vhosts().limit(limited);
+  const Limits quota = state.new_vhosts().limit(limited);
   state.apply(VhostPut{share(std::move(limited))});
+  put_quota(state, record.name, quota);
   for (const ExchangeRecord& exchange : predeclared_exchanges(record.name)) {
     state.apply(ExchangePut{share(exchange)});
   }

@@ -10,7 +10,9 @@
 #include "broker/model/policy/policy_check.h"
 #include "broker/topology/definitions/secret_parameters.h"
 #include "broker/topology/definitions_import.h"
+#include "broker/topology/object_limits.h"
 #include "broker/topology/parameter_component.h"
+#include "broker/topology/vhost_quota.h"
 
 namespace coney {
 namespace {
@@ -103,6 +105,8 @@ class Administration {
     if (command.default_queue_type) record.default_queue_type = type == "undefined" ? "" : type;
     record.protected_from_deletion =
         command.protected_from_deletion.value_or(record.protected_from_deletion);
+    if (auto fault = check_room(catalog_, state_.object_limits(), record))
+      return refused(Kind::kInvalid, *fault, command.name);
     put_vhost(state_, record);
     if (!before && !command.creator.empty()) {
       state_.apply(
@@ -217,12 +221,20 @@ class Administration {
     const Vhost* vhost = catalog_.find_vhost(command.vhost);
     if (!vhost) return unknown_vhost(command.vhost);
     VhostRecord record = *vhost->record;
+    // A tool that replaces RabbitMQ's limits does not know of the quota.
+    Limits limits = command.limits;
+    Limits quota = command.only_these && limits.empty() ? Limits() : quota_limits_of(*vhost);
+    split_off_quota(limits, quota);
+    if (const std::string fault = check_quota(quota); !fault.empty())
+      return refused(Kind::kInvalid, validation_failed(fault));
     auto fault = set_limits(
-        command.limits, command.only_these,
+        limits, command.only_these,
         {{"max-connections", &record.max_connections}, {"max-queues", &record.max_queues}},
         "limits");
     if (fault) return refused(Kind::kInvalid, validation_failed(*fault + "\n"));
-    mark_limits_as_emptied(state_, command.vhost, !command.only_these && !has_limits(record));
+    put_quota(state_, command.vhost, quota);
+    mark_limits_as_emptied(state_, command.vhost,
+                           !command.only_these && quota.empty() && !has_limits(record));
     state_.apply(VhostPut{share(std::move(record))});
     return done(true);
   }
@@ -277,7 +289,8 @@ class Administration {
   TopologyAnswer operator()(const DeleteParameter& command) {
     const Vhost* vhost = catalog_.find_vhost(command.vhost);
     if (!vhost) return unknown_vhost(command.vhost);
-    if (command.component == kVhostLimits && has_limits(*vhost->record)) {
+    if (command.component == kVhostLimits &&
+        (has_limits(*vhost->record) || !quota_limits_of(*vhost).empty())) {
       return (*this)(SetVhostLimits{command.vhost, {}, true});
     }
     if (!vhost->parameters.contains({command.component, command.name})) {

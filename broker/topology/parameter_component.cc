@@ -9,6 +9,7 @@
 #include "broker/topology/definitions/argument_json.h"
 #include "broker/topology/parameter_value.h"
 #include "broker/topology/threshold.h"
+#include "broker/topology/vhost_quota.h"
 
 namespace coney {
 namespace {
@@ -185,10 +186,21 @@ std::string check_shovel(const json::value& value, const std::string& name) {
 
 std::string check_limits(const json::value& value, const std::string& name) {
   static constexpr ValueKey keys[] = {{"max-connections", Takes::kInteger},
-                                      {"max-queues", Takes::kInteger}};
+                                      {"max-queues", Takes::kInteger},
+                                      {VhostQuota::kStoredBytes, Takes::kInteger},
+                                      {VhostQuota::kPublishRate, Takes::kInteger}};
   if (value.is_array() && value.get_array().empty()) return "";  // RabbitMQ exports no limits so.
   if (!value.is_object()) return name + " should be an object\n";
-  return check_object(value.get_object(), keys, name);
+  const std::string faults = check_object(value.get_object(), keys, name);
+  return faults.empty() ? check_quota(limits_from_json(json::serialize(value))) : faults;
+}
+
+std::string check_stored_quota(const json::value& value, const std::string& name) {
+  if (name != kQuotaName) return "the name should be limits\n";
+  if (std::string faults = check_limits(value, name); !faults.empty()) return faults;
+  Limits others = limits_from_json(json::serialize(value)), quota;
+  split_off_quota(others, quota);
+  return others.empty() ? "" : others.begin()->first + " belongs to the component vhost-limits\n";
 }
 
 // ---- all ----
@@ -203,6 +215,7 @@ constexpr Component kComponents[] = {
     {"shovel", check_shovel},
     {kThresholdComponent, check_threshold},
     {"vhost-limits", check_limits},
+    {kQuotaComponent, check_stored_quota},
 };
 
 const Component* find_component(std::string_view name) {

@@ -614,6 +614,10 @@ void Topology::set_vhost_defaults(const VhostDefaults& defaults) {
   thread_->state().new_vhosts() = NewVhostRules(defaults);
 }
 
+void Topology::set_object_limits(const ObjectLimits& limits) {
+  thread_->state().object_limits() = limits;
+}
+
 void Topology::set_event_vhost(std::string name) {
   thread_->state().set_event_vhost(std::move(name));
 }

@@ -177,6 +177,7 @@ class Topology {
 
   // Every vhost that is made from here on gets what is in it for its name. Before start().
   void set_vhost_defaults(const VhostDefaults& defaults);
+  void set_object_limits(const ObjectLimits& limits);
   // Of new queues that name no leader locator. Before start().
   void spread_leaders();
   // See QueueTraits::has_short_backlog; 0 is no limit. Before start().

@@ -35,6 +35,7 @@ class TopologyState {
   QueueSlots& slots() { return slots_; }
   DefinitionStore* store() { return store_.store(); }
   NewVhostRules& new_vhosts() { return new_vhosts_; }
+  ObjectLimits& object_limits() { return object_limits_; }
   void spread_leaders() { spreads_leaders_ = true; }
   void set_short_backlog(std::uint32_t messages) { short_backlog_ = messages; }
   bool spreads_leaders() const { return spreads_leaders_; }
@@ -126,6 +127,7 @@ class TopologyState {
   QueueSlots slots_;
   SettingsPool settings_;
   NewVhostRules new_vhosts_;
+  ObjectLimits object_limits_;
   bool spreads_leaders_ = false;
   std::uint32_t short_backlog_ = 0;
   bool is_first_commit_ = true;

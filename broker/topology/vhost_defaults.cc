@@ -50,12 +50,17 @@ NewVhostRules::NewVhostRules(const VhostDefaults& defaults) {
   }
 }
 
-void NewVhostRules::limit(VhostRecord& vhost) const {
+Limits NewVhostRules::limit(VhostRecord& vhost) const {
   const auto rule = std::ranges::find_if(
       limits_, [&](const auto& one) { return one.vhosts.matches(vhost.name); });
-  if (rule == limits_.end()) return;
+  if (rule == limits_.end()) return {};
   if (!vhost.max_connections) vhost.max_connections = rule->value.max_connections;
   if (!vhost.max_queues) vhost.max_queues = rule->value.max_queues;
+  Limits quota;
+  if (const auto bytes = rule->value.max_stored_bytes)
+    quota.emplace(VhostQuota::kStoredBytes, bytes);
+  if (const auto rate = rule->value.max_publish_rate) quota.emplace(VhostQuota::kPublishRate, rate);
+  return quota;
 }
 
 std::vector<NewVhostRules::Grant> NewVhostRules::users_of(std::string_view vhost) const {

@@ -7,6 +7,7 @@
 
 #include "broker/base/pattern/pattern.h"
 #include "broker/config/config.h"
+#include "broker/topology/vhost_quota.h"
 #include "persistence/definitions/records.h"
 
 namespace coney {
@@ -17,8 +18,8 @@ class NewVhostRules {
   // REQUIRES: the patterns are valid, which the configuration loader has checked.
   explicit NewVhostRules(const VhostDefaults& defaults);
 
-  // Fills in the limits that the record does not have.
-  void limit(VhostRecord& vhost) const;
+  // Fills in the limits that the record does not have, and returns those of the quota.
+  Limits limit(VhostRecord& vhost) const;
 
   struct Grant {
     UserRecord user;  // Used if the user does not exist yet.

@@ -85,6 +85,9 @@ class MetricsServices final : public Services {
     services_.answer_here(request, then);
   }
   void audit(const AuditEvent& event) const override { services_.audit(event); }
+  std::shared_ptr<VhostMeter> meter_of(const std::string& vhost) const override {
+    return services_.meter_of(vhost);
+  }
   void submit(TopologyCommand, Then) override {}  // none of them changes anything
 
  private:
@@ -149,6 +152,9 @@ class Management final : public ServerExtension, private Services, private NodeL
   findings::StreamWatch* stream_watch() override { return &stream_watch_; }
   MqttState* mqtt_state() override { return mqtt_state_ ? &*mqtt_state_ : nullptr; }
   void audit(const AuditEvent& event) const override { server_->context().audit(event); }
+  std::shared_ptr<VhostMeter> meter_of(const std::string& vhost) const override {
+    return server_->context().meters->of(vhost);
+  }
   void calculate(std::function<void()> work, std::function<void(bool)> then) override;
   Logins& logins() const override { return *server_->context().logins; }
   Suspend suspension() const override {

@@ -29,9 +29,10 @@ std::optional<std::string> start_server(Server& server, const Config& config, Lo
   return failure;
 }
 
-Served serve(const LoadedConfig& loaded, const StorageOptions& storage, LocalDoor& door) {
+Served serve(const LoadedConfig& loaded, const StorageOptions& storage, const ResourceProbe& probe,
+             LocalDoor& door) {
   for (;;) {
-    Server server(loaded.config, system_resources(), storage);
+    Server server(loaded.config, probe, storage);
     server.extend(make_management(loaded, &door));
     if (auto failure = start_server(server, loaded.config, door)) {
       return server.is_paused() ? Served{} : Served{.failure = std::move(failure)};
@@ -48,13 +49,14 @@ bool wait_for_start(const Config& config, LocalDoor& door, std::string failure) 
 
 }  // namespace
 
-std::optional<std::string> run_node(const LoadedConfig& loaded, const StorageOptions& storage) {
+std::optional<std::string> run_node(const LoadedConfig& loaded, const StorageOptions& storage,
+                                    const ResourceProbe& probe) {
   LocalDoor door(loaded.config.data_dir + "/" + kLocalSocketName);
-  Served served = serve(loaded, storage, door);
+  Served served = serve(loaded, storage, probe, door);
   if (served.failure) return served.failure;
   while (served.end == Server::End::kPaused &&
          wait_for_start(loaded.config, door, served.failure.value_or(""))) {
-    served = serve(loaded, storage, door);
+    served = serve(loaded, storage, probe, door);
   }
   return std::nullopt;
 }

@@ -37,10 +37,9 @@ void SegmentReader::read(ReadRequest request) {
 }
 
 // The allocator keeps what other threads have freed until the thread that allocated it looks, so an
-// idle reader would keep a burst of large chunks for good.
+// idle reader would keep a burst of chunks for good.
 void SegmentReader::run() {
-  constexpr std::size_t kLargeChunk = 2 * kChunkTargetBytes;
-  std::vector<std::weak_ptr<const Chunk>> large;
+  std::vector<std::weak_ptr<const Chunk>> handed_out;
   const auto is_freed = [](const auto& chunk) { return chunk.expired(); };
   std::optional<std::chrono::steady_clock::time_point> look_at;
   for (bool stopping = false; !stopping;) {
@@ -48,14 +47,14 @@ void SegmentReader::run() {
     stopping = taken.stopping;
     for (const ReadRequest& one : taken.work.reads) {
       auto chunk = read(one.ref);
-      if (chunk && one.ref.length > kLargeChunk) large.emplace_back(*chunk);
+      if (chunk) handed_out.emplace_back(*chunk);
       one.sink->chunk_read(one.cookie, std::move(chunk));
     }
-    if (large.empty()) continue;
+    if (handed_out.empty()) continue;
     const auto now = std::chrono::steady_clock::now();
     if (look_at && now < *look_at) continue;
-    if (std::erase_if(large, is_freed) != 0) release_free_memory();
-    look_at = large.empty() ? std::nullopt : std::optional(now + std::chrono::seconds(1));
+    if (std::erase_if(handed_out, is_freed) != 0) release_free_memory();
+    look_at = handed_out.empty() ? std::nullopt : std::optional(now + std::chrono::seconds(1));
   }
 }
 

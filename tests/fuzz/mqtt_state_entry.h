@@ -51,7 +51,7 @@ inline void owed_will(std::string_view bytes) {
 inline void keyed_record(std::string_view bytes) {
   const MessageRef message = message_of_parts(bytes);
   const auto record = KeyedRecord::decode(*message);
-  KeyedIndex index(UINT64_MAX);
+  KeyedIndex index;
   check(index.apply(0, message, 0).has_value() == record.has_value(), "the index takes records");
   if (!record) return;
   const MessageRef encoded = record->encode();

@@ -62,25 +62,20 @@ TEST_F(MemoryAlarmTest, BlocksWhoPublishesAndNobodyElse) {
 #ifndef CONEY_SANITIZED
 constexpr std::uint64_t kMiB = 1 << 20;
 
-TEST_F(MemoryAlarmTest, EndsWhenConsumersHaveCaughtUp) {
-  // Otherwise paging can keep up with the publisher, and the alarm never comes.
-  const StorageOptions without_paging{.queue_window = std::uint64_t{1} << 40};
-  BrokerProcess broker(config(), 64 * kMiB, without_paging);
-  Client publisher(broker.port()), consumer(broker.port());
-  consumer.declare("q");
-  const std::uint32_t count = publish_until_blocked(publisher, std::string(kMiB, 'x'));
-  EXPECT_GT(count, 32u);
-  publisher.publish("", "q", "waits, too");
-  publisher.write_out();
-  for (std::uint32_t n = 0; n != count; ++n) {
-    const auto got = consumer.get("q", true);
+TEST_F(MemoryAlarmTest, QueuedMessagesDoNotKeepItOn) {
+  const StorageOptions without_window{.queue_window = std::uint64_t{1} << 40};
+  BrokerProcess broker(config(), 64 * kMiB, without_window);
+  Client client(broker.port());
+  client.declare("q");
+  for (int n = 0; n != 200; ++n) {
+    client.publish("", "q", std::string(kMiB, 'x'));
+    client.write_out();
+  }
+  for (int n = 0; n != 200; ++n) {
+    const auto got = client.get("q", true);
     ASSERT_TRUE(got);
     ASSERT_EQ(got->body.size(), kMiB);
   }
-  EXPECT_EQ(publisher.next_alarm(), "");
-  publisher.wait_for_confirms();
-  EXPECT_EQ(consumer.get("q", true)->body.size(), kMiB);
-  EXPECT_EQ(consumer.get("q", true)->body, "waits, too");
 }
 #endif
 

@@ -357,10 +357,8 @@ TEST_F(StreamsRetention, ALongStreamLosesItsBeginning) {
 TEST_F(StreamsRetention, WhatIsTooOldGoes) {
   client_->declare("s", {.durable = true}, small_segments("x-max-age", Value::text("1s")));
   store("s", 0, 999, 1000);
-  // What is not a whole segment stays.
-  EXPECT_TRUE(becomes_true([this] { return client_->counts("s").messages < 70; }));
+  EXPECT_TRUE(becomes_true([this] { return client_->counts("s").messages == 0; }));
   restart();
-  EXPECT_GE(first_offset(), 930);
   store("s", 1000, 1000);
   EXPECT_EQ(read("s", 1, from(Value::text("last"))), numbers(1000, 1000));
 }
@@ -385,8 +383,7 @@ TEST_F(StreamsRetention, APolicyEndsWhatIsTooOldInAStreamThatIsThere) {
   store("s", 0, 999, 1000);
   EXPECT_EQ(first_offset(), 0);
   EXPECT_FALSE(run(broker_->server(), retention({{"max-age", Value::text("1s")}})).refused);
-  EXPECT_TRUE(becomes_true([this] { return client_->counts("s").messages < 70; }));
-  EXPECT_GE(first_offset(), 930);
+  EXPECT_TRUE(becomes_true([this] { return client_->counts("s").messages == 0; }));
 }
 
 TEST_F(StreamsRetention, AReaderOfWhatGoesContinuesBehindIt) {

@@ -25,12 +25,12 @@ Policy& policy(Draft& draft, const Name& name) {
   return draft.config.vhost_defaults.policies[name];
 }
 
-template <std::string User::*field>
+template <std::string User::* field>
 void set_of_user(Draft& draft, const Name& name, const Value& value) {
   user(draft, name).*field = value.text;
 }
 
-template <std::string Policy::*field>
+template <std::string Policy::* field>
 void set_of_policy(Draft& draft, const Name& name, const Value& value) {
   policy(draft, name).*field = value.text;
 }
@@ -98,6 +98,14 @@ constexpr ConfigKey kVhostDefaultKeys[] = {
     of_user("default_limits.vhosts.$id.max_queues", kPositive, "",
             "Maximum number of queues in each of those vhosts.",
             [](Draft& d, const Name& n, const Value& v) { limits(d, n).max_queues = v.integer; }),
+    of_user(
+        "default_limits.vhosts.$id.max_stored_bytes", kPositive, "",
+        "Bytes that each of those vhosts may store. RabbitMQ has no such limit.",
+        [](Draft& d, const Name& n, const Value& v) { limits(d, n).max_stored_bytes = v.integer; }),
+    of_user(
+        "default_limits.vhosts.$id.max_publish_rate", kPositive, "",
+        "Messages per second that each of those vhosts takes. RabbitMQ has no such limit.",
+        [](Draft& d, const Name& n, const Value& v) { limits(d, n).max_publish_rate = v.integer; }),
 
     of_user("default_policies.operator.$name.vhost_pattern", kPattern, ".*",
             "New vhosts that get an operator policy of this name.",

@@ -141,6 +141,15 @@ class MessageBuilder {
   static MessageRef borrowing(std::shared_ptr<const void> owner, std::string_view bytes,
                               const Sizes& sizes, bool persistent);
 
+  // Takes the place of a message whose bytes are only on disk. Nothing but the size of its body and
+  // persistent() may be read.
+  static MessageRef stand_in_for(const Message& other) {
+    MessageBuilder builder;
+    new (builder.allocate({0, 0, other.body_size_}, 0, other.persistent_, true))
+        Message::Loan{nullptr, {}};
+    return builder.finish();
+  }
+
   // Another one that differs in the bytes of its body alone.
   // REQUIRES: they are as many; it is as published, and has no blind copies.
   static MessageRef like(const Message& other, std::string_view body);

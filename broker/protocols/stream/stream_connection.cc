@@ -106,7 +106,8 @@ bool StreamConnection::may_handle(StreamChannel& channel, const Frame& frame) {
   if (!requests().empty() && !channel.may_overtake(frame) &&
       requests().waits_for_earlier_requests())
     return false;
-  if (frame.key == Key::kPublish && flow().has_alarm() && shard().has_disk_alarm()) [[unlikely]] {
+  if (frame.key == Key::kPublish && flow().has_alarm() &&
+      (is_over_quota() || shard().has_disk_alarm())) [[unlikely]] {
     block();
     return false;
   }
@@ -146,10 +147,10 @@ bool StreamConnection::renew(StreamChannel& channel, const Frame& frame) {
 
 // ---- events ----
 
-// Only a disk alarm blocks a connection; see Publishers::may_publish().
+// A memory alarm blocks no connection; see Publishers::may_publish().
 bool StreamConnection::stops_publishers() {
   release_input();
-  return !flow().alarm_reason().empty() && !flow().has_disk_alarm();
+  return !flow().alarm_reason().empty() && !flow().has_disk_alarm() && !is_over_quota();
 }
 
 bool StreamConnection::takes_own_answer(QueueAnswerMail& mail) {

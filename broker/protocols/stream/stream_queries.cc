@@ -60,18 +60,20 @@ void StreamQueries::resolve(const ResolveOffset& request) {
 void StreamQueries::statistics(const StreamStats& request) {
   const CatalogQueue* stream = find_permitted_stream(client_, request.stream, Access::kRead);
   if (!stream) return;
-  ask_stream(
-      client_, *stream, {FindStart{{StreamStart::Kind::kLast}}}, [this](const StreamAnswer& last) {
-        const auto shown = [&last](QueuePosition offset) {
-          return last.extent.begin == last.extent.end ? -1 : static_cast<std::int64_t>(offset);
-        };
-        wire_.reply(StreamStatsAnswer{.statistics = {
-                                          {"committed_chunk_id", shown(last.next)},
-                                          {"committed_offset", shown(last.extent.end - 1)},
-                                          {"first_chunk_id", shown(last.extent.begin)},
-                                          {"last_chunk_id", shown(last.next)},
-                                      }});
-      });
+  ask_stream(client_, *stream, {FindStart{{StreamStart::Kind::kLast}}},
+             [this](const StreamAnswer& last) {
+               // Retention may have deleted even the last message. Before the first one, all are
+               // -1.
+               const auto shown = [&last](QueuePosition offset) {
+                 return static_cast<std::int64_t>(std::min(offset + 1, last.extent.end)) - 1;
+               };
+               wire_.reply(StreamStatsAnswer{.statistics = {
+                                                 {"committed_chunk_id", shown(last.next)},
+                                                 {"committed_offset", shown(last.extent.end - 1)},
+                                                 {"first_chunk_id", shown(last.extent.begin)},
+                                                 {"last_chunk_id", shown(last.next)},
+                                             }});
+             });
 }
 
 // ---- metadata ----

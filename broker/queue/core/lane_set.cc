@@ -30,7 +30,8 @@ MessageLane* LaneSet::first_returned() {
 }
 
 MessageLane* LaneSet::next_of_several() {
-  if (MessageLane* returned = returns_first_ ? first_returned() : nullptr) return returned;
+  if (MessageLane* returned = returns_first_ ? first_returned() : nullptr)
+    return returned->has_next() ? returned : nullptr;
   for (UpperLane& upper : upper_) {
     if (upper.lane->ready_count() == 0) continue;
     return upper.lane->has_next() ? upper.lane.get() : nullptr;
@@ -65,7 +66,7 @@ std::uint64_t LaneSet::purge() {
   const std::uint64_t purged = ready_count();
   for_each([](Level, MessageLane& lane) {
     while (lane.ready_count() != 0) {
-      if (!lane.has_next()) {
+      if (!lane.has_next_entry()) {
         lane.drop_first_paged();
         continue;
       }

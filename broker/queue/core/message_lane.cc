@@ -14,6 +14,7 @@ void MessageLane::left(const PositionRun& run) {
     } else {
       take_out(*entry);
     }
+    if (entry->is_hollow()) uncount_if_hollow(*entry);
     messages_.erase(at);
   }
 }
@@ -29,6 +30,7 @@ void MessageLane::take_out(const Entry& entry) {
 
 void MessageLane::start_over() {
   horizon_ = UINT64_MAX;
+  awaited_content_.reset();
   returned_ = {};
   next_fresh_ = messages_.begin();
   fresh_ = paged_count_;
@@ -96,7 +98,7 @@ void MessageLane::clear() {
   arrivals_ = {};
   fresh_ = ready_bytes_ = resident_bytes_ = unacked_bytes_ = tracked_ = leaving_ = leaving_bytes_ =
       0;
-  paged_count_ = paged_bytes_ = paged_tracked_ = 0;
+  paged_count_ = paged_bytes_ = paged_tracked_ = hollow_ = hollow_bytes_ = 0;
   next_fresh_ = messages_.end();
 }
 
@@ -114,6 +116,7 @@ void MessageLane::compact() {
   next_fresh_ = messages_.end();
   returned_ = {};
   timed_ = false;
+  paged_.shrink_to_fit();
 }
 
 }  // namespace coney

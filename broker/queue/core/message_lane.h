@@ -6,6 +6,9 @@
 // Ready messages may be paged out: the lane then knows their positions and sizes only, whoever
 // paged them out keeps them and puts them back in time (message_lane_paging.cc). Nothing can be
 // taken in front of the first message that is paged out.
+//
+// A message that has been delivered keeps its entry, but may become *hollow*: its content is then
+// only on disk. It cannot be taken until it has been filled again.
 
 #include <algorithm>
 #include <cassert>
@@ -16,6 +19,7 @@
 #include <vector>
 
 #include "broker/base/fifo.h"
+#include "broker/base/short_fifo.h"
 #include "broker/model/message/message.h"
 #include "broker/model/message/message_batch.h"
 #include "broker/queue/core/arrival_times.h"
@@ -95,6 +99,8 @@ class MessageLane {
     void set_tracked() { flags_ |= kTracked; }
     bool stored() const { return (flags_ & kStored) != 0; }
     void set_stored() { flags_ |= kStored; }
+    bool is_hollow() const { return (flags_ & kHollow) != 0; }
+    void toggle_hollow() { flags_ ^= kHollow; }
     bool on_disk() const { return (flags_ & (kTracked | kStored)) != 0; }
     DeliveryCounts counts() const { return {returned_, acquired_}; }
     void set_counts(DeliveryCounts counts) {
@@ -109,7 +115,7 @@ class MessageLane {
 
    private:
     static constexpr std::uint32_t kMostCounted = 0xFFFF;
-    static constexpr std::uint8_t kRedelivered = 1, kTracked = 2, kStored = 4;
+    static constexpr std::uint8_t kRedelivered = 1, kTracked = 2, kStored = 4, kHollow = 8;
 
     // 24 bytes in all: most memory of a queue of small messages in flight.
     std::uint32_t time_low_ = 0;
@@ -119,6 +125,8 @@ class MessageLane {
     std::uint8_t flags_ = 0;
   };
   static_assert(sizeof(Entry) == 24);
+  // The chunks are small, because each of many thousand short queues has one.
+  using Entries = SparseWindow<Entry, 32>;
 
   explicit MessageLane(LaneOwner& owner) : owner_(owner) {}
   MessageLane(const MessageLane&) = delete;
@@ -137,13 +145,20 @@ class MessageLane {
   std::uint64_t paged_bytes() const { return paged_bytes_; }
   // The memory of the messages whose removal is not committed yet.
   std::uint64_t leaving_bytes() const { return leaving_bytes_; }
+  // The number of messages that were appended since the last call, and their bytes beside the
+  // bodies.
+  std::pair<std::uint64_t, std::uint64_t> take_appended() {
+    return {std::exchange(appended_, 0), std::exchange(appended_envelopes_, 0)};
+  }
   // Some message has a time.
   bool is_timed() const { return timed_; }
 
   // A tracked message is one that the disk has as well: see departures().
   QueuePosition append(MessageRef message, bool tracked, const MessageFacts& facts);
   // Something is ready, and the next of it is in memory.
-  bool has_next();
+  bool has_next() { return has_next_entry() && (hollow_ == 0 || !is_next_hollow()); }
+  // The same, but the message may be hollow.
+  bool has_next_entry();
   // REQUIRES for both: has_next() has said so, and nothing has changed since.
   QueuePosition peek() const {
     assert(ready_count() != 0);
@@ -256,7 +271,6 @@ class MessageLane {
   std::uint64_t resident_bytes() const { return resident_bytes_; }
   std::uint64_t resident_count() const { return fresh_ - paged_count_; }
   bool is_paged() const { return !paged_.empty(); }
-  const PagedRange& last_paged() const { return paged_.back(); }
   // REQUIRES: is_paged()
   const PagedRange& first_paged() const {
     assert(is_paged());
@@ -278,7 +292,7 @@ class MessageLane {
   // It is in memory, and in a segment.
   bool has_stored(QueuePosition position);
   // Drops the ready messages in [first, last] from memory; they count as before. REQUIRES: all that
-  // live there are ready, never delivered, and behind or in front of all that is paged out.
+  // live there are ready, and never delivered. A paged range that ends at `last` grows.
   void page_out(QueuePosition first, QueuePosition last);
   // Puts messages back; `paged_in` ends it: every message of the first paged range is back or has
   // left. Messages that have been dropped meanwhile must not be put back.
@@ -297,6 +311,20 @@ class MessageLane {
     drop_first_paged();
     owner_.lane_has_more();
   }
+
+  // REQUIRES: the entry is stored and not leaving. Only in a replicated queue may it be fresh.
+  void hollow_out(Entry& entry);
+  // paged_changed() has to follow.
+  void fill(Entry& entry, MessageRef content);
+  // The content of this hollow message cannot be read, so it leaves. paged_changed() has to follow.
+  void lose(QueuePosition position);
+  std::uint64_t hollow_count() const { return hollow_; }
+  std::uint64_t hollow_bytes() const { return hollow_bytes_; }  // Of the bodies.
+  // The hollow message that has to be filled before it can become a dead letter.
+  std::optional<QueuePosition>& awaited_content() { return awaited_content_; }
+  // The messages that have an entry and are not hollow.
+  std::uint64_t cached_count() const { return messages_.size() - hollow_; }
+  void trim() { messages_.trim(); }
 
   // What a restart brings: REQUIRES: nothing was published yet. First the bounds of all positions,
   // then ranges (ascending) and messages (by put_back) in any order.
@@ -318,25 +346,32 @@ class MessageLane {
     if (!entry.on_disk()) return;
     departed(position);
     tracked_ -= entry.tracked() ? 1 : 0;
+    if (entry.is_hollow() && !two_steps_) [[unlikely]]
+      uncount_if_hollow(entry);
   }
+  void uncount_if_hollow(const Entry& entry);
+  bool is_next_hollow();
   void take_out(const Entry& entry);
   void keep_places();
   void add_paged(const PagedRange& range);
   PagedRange take_first_paged();
 
   LaneOwner& owner_;
-  SparseWindow<Entry> messages_;
+  Entries messages_;
+  std::uint64_t hollow_ = 0, hollow_bytes_ = 0;
+  std::optional<QueuePosition> awaited_content_;
   QueuePosition next_fresh_ = 0;  // never delivered from here on
   std::uint64_t fresh_ = 0;       // never delivered, paged out ones included
   std::uint64_t ready_bytes_ = 0;
   std::uint64_t resident_bytes_ = 0;
   std::uint64_t unacked_bytes_ = 0;
   std::uint64_t tracked_ = 0;  // in memory
+  std::uint64_t appended_ = 0, appended_envelopes_ = 0;
   bool timed_ = false;
   bool two_steps_ = false;
   std::uint64_t leaving_ = 0, leaving_bytes_ = 0;
   QueuePosition horizon_ = UINT64_MAX;
-  Fifo<PagedRange> paged_;  // ascending
+  ShortFifo<PagedRange> paged_;  // ascending
   std::uint64_t paged_count_ = 0, paged_bytes_ = 0, paged_tracked_ = 0;
   std::vector<PositionRun> departures_;
   ReturnedInTurn returned_;
@@ -351,11 +386,13 @@ class MessageLane {
   resident_bytes_ += message->size();
   timed_ = timed_ || facts.time != 0;
   tracked_ += tracked ? 1 : 0;
+  ++appended_;
+  appended_envelopes_ += message->size() - message->body().size();
   ++fresh_;
   return messages_.emplace_back(std::move(message), facts, tracked);
 }
 
-inline bool MessageLane::has_next() {
+inline bool MessageLane::has_next_entry() {
   if (!returned_.empty()) return true;
   if (fresh_ == 0) return false;
   const QueuePosition limit = paged_.empty() ? messages_.end() : paged_.front().first;

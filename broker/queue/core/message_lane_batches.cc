@@ -22,11 +22,15 @@ void preload_heads(auto& messages, QueuePosition first, QueuePosition end) {
 [[gnu::flatten]] QueuePosition MessageLane::append(std::span<MessageRef> messages, bool tracked) {
   tracked_ += tracked ? messages.size() : 0;
   fresh_ += messages.size();
-  return messages_.append(messages.size(), [&](std::size_t n) {
+  appended_ += messages.size();
+  appended_envelopes_ -= resident_bytes_ - ready_bytes_;
+  const QueuePosition first = messages_.append(messages.size(), [&](std::size_t n) {
     ready_bytes_ += messages[n]->body().size();
     resident_bytes_ += messages[n]->size();
     return Entry(std::move(messages[n]), {}, tracked);
   });
+  appended_envelopes_ += resident_bytes_ - ready_bytes_;
+  return first;
 }
 
 [[gnu::flatten]] MessageBatch MessageLane::take_batch(std::uint64_t most, std::uint64_t bytes,

@@ -31,8 +31,8 @@ bool MessageLane::has_stored(QueuePosition position) {
 }
 
 void MessageLane::page_out(QueuePosition first, QueuePosition last) {
-  const bool is_in_front = paged_.empty() || last < paged_.front().first;
-  assert(first <= last && (is_in_front || paged_.back().last < first));
+  const bool is_in_front = paged_.empty() || first < paged_.front().first;
+  assert(next_fresh_ <= first && first <= last);
   PagedRange range{first, last};
   // The places are kept before anything goes, or the window would move on.
   if (is_in_front) messages_.keep_place(first);
@@ -43,16 +43,23 @@ void MessageLane::page_out(QueuePosition first, QueuePosition last) {
     range.body_bytes += entry.message->body().size();
     range.tracked += entry.tracked() ? 1 : 0;
     resident_bytes_ -= entry.message->size();
+    uncount_if_hollow(entry);
     messages_.erase(at);
   }
   tracked_ -= range.tracked;
   add_paged(range);
-  for (std::size_t others = is_in_front ? paged_.size() - 1 : 0; others != 0; --others)
-    add_paged(take_first_paged());
 }
 
 void MessageLane::add_paged(const PagedRange& range) {
-  paged_.push_back(range);
+  const auto at =
+      std::partition_point(paged_.begin(), paged_.end(),
+                           [&range](const PagedRange& each) { return each.last < range.last; });
+  if (at == paged_.end() || at->last != range.last) {
+    paged_.insert(at, range);
+  } else {
+    *at = {range.first, range.last, at->count + range.count, at->body_bytes + range.body_bytes,
+           at->tracked + range.tracked};
+  }
   paged_count_ += range.count;
   paged_bytes_ += range.body_bytes;
   paged_tracked_ += range.tracked;
@@ -103,6 +110,47 @@ void MessageLane::keep_places() {
     messages_.keep_place(paged_.front().first);
   }
 }
+
+// ---- hollow messages ----
+
+bool MessageLane::is_next_hollow() {
+  return find(peek())->is_hollow();
+}
+
+void MessageLane::hollow_out(Entry& entry) {
+  assert(entry.stored() && !entry.is_hollow());
+  assert(entry.state() != State::kLeaving && (two_steps_ || entry.state() != State::kFresh));
+  ++hollow_;
+  hollow_bytes_ += entry.message->body().size();
+  const std::uint64_t size = entry.message->size();
+  entry.message = MessageBuilder::stand_in_for(*entry.message);
+  if (entry.state() == State::kFresh) resident_bytes_ -= size - entry.message->size();
+  entry.toggle_hollow();
+}
+
+void MessageLane::uncount_if_hollow(const Entry& entry) {
+  if (!entry.is_hollow()) return;
+  --hollow_;
+  hollow_bytes_ -= entry.message->body().size();
+}
+
+void MessageLane::fill(Entry& entry, MessageRef content) {
+  assert(entry.is_hollow() && entry.message->body().size() == content->body().size());
+  uncount_if_hollow(entry);
+  const std::uint64_t growth = content->size() - entry.message->size();
+  if (entry.state() == State::kFresh) resident_bytes_ += growth;
+  if (entry.state() == State::kLeaving) leaving_bytes_ += growth;
+  entry.message = std::move(content);
+  entry.toggle_hollow();
+}
+
+void MessageLane::lose(QueuePosition position) {
+  assert(find(position)->is_hollow());
+  if (position == awaited_content_) return erase(position, *find(position));
+  remove_ready({{.position = position}});
+}
+
+// ---- a restart ----
 
 void MessageLane::restore(QueuePosition begin, QueuePosition end) {
   assert(messages_.empty() && !is_paged() && begin <= end);

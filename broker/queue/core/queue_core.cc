@@ -179,6 +179,7 @@ void QueueCore::refuse(MessageRef message) {
 // ---- messages out ----
 
 void QueueCore::lane_has_more() {
+  finish_deaths();
   dispatch();
   if (limit_.is_set()) shorten();
 }
@@ -358,7 +359,7 @@ void QueueCore::schedule(QueuePosition position, Return how, std::uint64_t delay
   for_each_unacked(position, 1, [=, this](MessageLane& lane, QueuePosition place, Entry& entry) {
     if (!survives_return(lane, place, entry, how)) return;
     if (delay == 0) return lanes_.make_ready(lane, place, entry);
-    entry.holder = kDelayed;
+    set_delayed(entry);
     retries_.schedule(position, delay);
   });
   serve_again();
@@ -418,7 +419,7 @@ void QueueCore::give_back(MessageLane& lane, QueuePosition place, Entry& entry, 
   if (!survives_return(lane, place, entry, how)) return;
   const std::uint64_t delay = delay_of(entry, how);
   if (delay == 0) return lanes_.make_ready(lane, place, entry);
-  entry.holder = kDelayed;
+  set_delayed(entry);
   retries_.add(lanes_.position(lane, place), delay);
 }
 
@@ -428,7 +429,9 @@ std::uint64_t QueueCore::purge() {
   retries_.forget_expected();
   for (const QueuePosition position : scheduled) {
     MessageLane& lane = lanes_.of(position);
-    lane.erase(place_of(position), *lane.find(place_of(position)));
+    Entry& entry = *lane.find(place_of(position));
+    delayed_bytes_ -= entry.message->body().size();
+    lane.erase(place_of(position), entry);
   }
   return scheduled.size() + lanes_.purge();
 }
@@ -476,6 +479,8 @@ void QueueCore::start_over() {
   dead_ = 0;
   defers_deaths_ = false;
   retries_.clear();
+  delayed_bytes_ = 0;
+  dying_.clear();
   lanes_.for_each([](Level, MessageLane& lane) { lane.start_over(); });
 }
 

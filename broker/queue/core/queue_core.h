@@ -12,6 +12,7 @@
 // decisions that involve several of them.
 
 #include <cstdint>
+#include <list>
 #include <optional>
 #include <span>
 #include <vector>
@@ -89,6 +90,14 @@ class QueueCore final : private LaneOwner {
   std::uint64_t unacked_count() const { return lanes_.unacked_count() - dead_ - retries_.size(); }
   std::uint64_t ready_bytes() const { return lanes_.ready_bytes(); }
   std::uint64_t delayed_count() const { return retries_.size(); }
+  std::uint64_t delayed_bytes() const { return delayed_bytes_; }  // Of the bodies.
+  // A consumer has room for the next message, or a length limit would drop that message.
+  bool wants_next() const {
+    return (!paused_ && consumers_.has_listed(INT32_MIN)) ||
+           (limit_.drops_head() && limit_.is_exceeded_by(ready_count(), ready_bytes()));
+  }
+  // Hollow messages have died, and wait for their contents.
+  bool has_dying() const { return !dying_.empty(); }
   // Nothing is ready, and a consumer has room whose priority is not below 0, as that of a
   // federation link is.
   bool wants_more() const { return !paused_ && ready_count() == 0 && consumers_.has_listed(0); }
@@ -250,6 +259,9 @@ class QueueCore final : private LaneOwner {
   std::uint64_t expiry_of(const Message& message) const;
   bool let_die(MessageLane& lane, DeathReason reason);
   void die(MessageLane& lane, QueuePosition place, Entry& entry, DeathReason reason);
+  void die_now(MessageLane& lane, QueuePosition place, Entry& entry, DeathReason reason);
+  void finish_deaths();
+  void set_delayed(Entry& entry);
   bool is_full_for(std::size_t body_bytes) const;
   std::uint64_t beyond_credit(std::uint64_t count) const;
   bool drop_paged();
@@ -285,6 +297,8 @@ class QueueCore final : private LaneOwner {
   ExpiryClock clock_;
   LengthLimit limit_;
   DelayedRetries retries_;
+  std::uint64_t delayed_bytes_ = 0;
+  std::list<std::pair<QueuePosition, DeathReason>> dying_;
 };
 
 }  // namespace coney

@@ -18,7 +18,9 @@ bool QueueCore::has_room_for_deaths() {
 }
 
 void QueueCore::resume_deaths() {
-  if (std::exchange(defers_deaths_, false)) serve_again();
+  if (!std::exchange(defers_deaths_, false)) return;
+  finish_deaths();
+  serve_again();
 }
 
 bool QueueCore::has_expired_head() {
@@ -39,8 +41,32 @@ bool QueueCore::let_die(MessageLane& lane, DeathReason reason) {
   return true;
 }
 
+// Later deaths wait behind those of hollow messages, so that the dead letters keep their order.
 void QueueCore::die(MessageLane& lane, QueuePosition place, Entry& entry, DeathReason reason) {
-  sink_.dies(lanes_.position(lane, place), entry.message, reason);
+  if (!settings_->dead_letter_exchange || (!entry.is_hollow() && dying_.empty()))
+    return die_now(lane, place, entry, reason);
+  entry.set_state(State::kUnacked);
+  entry.holder = kDead;
+  ++dead_;
+  if (dying_.empty()) lane.awaited_content() = place;
+  dying_.emplace_back(lanes_.position(lane, place), reason);
+}
+
+void QueueCore::finish_deaths() {
+  for (; !dying_.empty(); dying_.pop_front(), --dead_) {
+    const auto [position, reason] = dying_.front();
+    MessageLane& lane = lanes_.of(position);
+    lane.awaited_content().reset();
+    Entry* const entry = lane.find(place_of(position));
+    if (!entry || entry->state() == State::kLeaving) continue;  // Its content is lost.
+    if (entry->is_hollow()) return void(lane.awaited_content() = place_of(position));
+    if (!has_room_for_deaths()) return void(defers_deaths_ = true);
+    die_now(lane, place_of(position), *entry, reason);
+  }
+}
+
+void QueueCore::die_now(MessageLane& lane, QueuePosition place, Entry& entry, DeathReason reason) {
+  if (!entry.is_hollow()) sink_.dies(lanes_.position(lane, place), entry.message, reason);
   if (!settings_->dead_letter_exchange) return lane.erase(place, entry);
   DeadLetter letter{lanes_.position(lane, place), reason, entry.tracked() || entry.stored(),
                     entry.facts(), entry.message};
@@ -129,6 +155,11 @@ std::uint64_t QueueCore::delay_of(const Entry& entry, Return how) const {
                                         : settings_->delayed_retry_min * times);
 }
 
+void QueueCore::set_delayed(Entry& entry) {
+  entry.holder = kDelayed;
+  delayed_bytes_ += entry.message->body().size();
+}
+
 // Returns false unless the lane's next message was expected, and has to wait.
 // REQUIRES: lane.has_next()
 bool QueueCore::sets_next_aside(MessageLane& lane) {
@@ -137,7 +168,7 @@ bool QueueCore::sets_next_aside(MessageLane& lane) {
   Entry& entry = lane.take(place);
   entry.set_state(State::kUnacked);
   entry.set_redelivered();
-  entry.holder = kDelayed;
+  set_delayed(entry);
   return true;
 }
 
@@ -153,6 +184,7 @@ void QueueCore::try_delayed_again() {
     const QueuePosition position = retries_.take_due();
     MessageLane& lane = *lanes_.find(level_of(position));
     Entry& entry = *lane.find(place_of(position));
+    delayed_bytes_ -= entry.message->body().size();
     lanes_.make_ready(lane, place_of(position), entry);
   }
   serve_again();
@@ -175,9 +207,9 @@ bool QueueCore::drop_paged() {
   if (settings_->dead_letter_exchange) return false;
   MessageLane* stalled = nullptr;
   lanes_.for_each([&stalled](Level, MessageLane& lane) {
-    if (!stalled && lane.is_stalled()) stalled = &lane;
+    if ((!stalled || lane.has_returned()) && lane.is_stalled()) stalled = &lane;
   });
-  if (!stalled) return false;
+  if (!stalled || stalled->has_next_entry()) return false;
   const PagedRange& range = stalled->first_paged();
   if (!limit_.is_exceeded_by(ready_count() - range.count + 1, ready_bytes() - range.body_bytes))
     return false;

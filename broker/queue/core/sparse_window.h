@@ -198,6 +198,14 @@ class SparseWindow {
   // The same without skipping a position.
   void shrink() { skip_to(end_); }
 
+  // Frees the chunks that have no element.
+  void trim() {
+    const std::uint64_t index = end_ / ChunkSize - first_;
+    if (index < count() && chunks_[head_ + index] && chunks_[head_ + index]->live == 0)
+      release(index);
+    spare_.reset();
+  }
+
   // Erases everything; positions go on from end().
   void clear() {
     for (std::uint64_t at = next(begin()); at != end_; at = next(at + 1)) erase(at);

@@ -19,6 +19,7 @@
 
 namespace coney {
 
+class VhostMeter;
 class MessageTap;  // broker/model/trace/message_tap.h
 
 // A dead letter on its way to a target queue. If `source` is valid, the source queue keeps the dead
@@ -56,6 +57,7 @@ class QueueHost {
   ShardCounters& counters() { return counters_; }
   // Is null unless an operator watches messages.
   MessageTap* tap() const { return tap_.get(); }
+  virtual std::shared_ptr<VhostMeter> meter_of(const std::string& /*vhost*/) { return nullptr; }
   void set_tap(std::shared_ptr<MessageTap> tap) { tap_ = std::move(tap); }
 
   // ---- time ----

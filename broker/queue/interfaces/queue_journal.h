@@ -11,6 +11,7 @@
 #include "broker/config/config.h"
 #include "broker/model/message/message.h"
 #include "broker/queue/interfaces/queue_client.h"
+#include "broker/queue/interfaces/shard_cache.h"
 #include "broker/queue/paging/queue_pages.h"
 #include "persistence/deliveries/delivery_map.h"
 #include "persistence/log/log_batch.h"
@@ -67,6 +68,15 @@ class QueueJournal {
   // leave.
   void mark(const DeliverySlot& slot, QueuePosition next) { marks_.set(slot, next); }
 
+  // ---- memory ----
+  ShardCache& cache() { return cache_; }
+  // The disk takes more chunks of evicted messages.
+  virtual bool takes_evictions() const { return !congested(); }
+  // A smaller chunk would cost nearly as much memory as it frees.
+  std::uint64_t least_eviction() const {
+    return std::min<std::uint64_t>(2048, queue_window_ / 256);
+  }
+
   // ---- segments ----
   // The bytes of ready messages that one queue may keep in memory. The excess is paged out.
   std::uint64_t queue_window() const { return queue_window_; }
@@ -121,6 +131,7 @@ class QueueJournal {
 
   std::uint64_t entry_room_ = kUnclaimedRoom;
   Traffic traffic_;
+  ShardCache cache_;
   LogBatch batch_;
   LogEpoch epoch_{};
   TxId open_part_{};

@@ -27,6 +27,7 @@ void MessageQueue::change_settings(QueueSettingsPtr settings) {
   set_time();
   for (auto& lane : lanes_.storages()) lane.storage->take_settings(*settings);
   core_.change_settings(std::move(settings));
+  if (core_.is_timed()) cache_.wake();
   used();
   changed();
 }
@@ -156,9 +157,24 @@ std::uint64_t MessageQueue::least_age(std::optional<ArrivalTimes::Span> arrival)
   return age_of(arrival, host_.uptime()).least;
 }
 
+std::uint64_t MessageQueue::uptime_at(std::uint64_t wall_time) const {
+  return host_.uptime() + wall_time - std::min(wall_time, host_.wall_time());
+}
+
 void MessageQueue::on_time() {
   if (replication_) replication_->on_time();
   const std::uint64_t uptime = host_.uptime();
+  if (replication_) {
+    // The heartbeats of an idle group must not keep its queue warm, or cause statistics.
+    constexpr std::uint64_t kTolerance = 1000;  // Milliseconds.
+    const bool is_set_back =
+        wakes_at_ != UINT64_MAX &&
+        uptime_at(wakes_at_) > std::exchange(wakes_about_, uptime_at(wakes_at_)) + kTolerance;
+    const bool is_due = is_set_back || host_.wall_time() >= wakes_at_ || uptime >= wakes_at_uptime_;
+    if (!is_due && !core_.leads() && replication_->is_quiescent()) return;
+    is_due_ |= is_due;
+    if (is_due) host_.end_turn_later(id_);
+  }
   if (host_.wall_time() >= wakes_at_) wakes_at_ = UINT64_MAX;
   if (uptime >= wakes_at_uptime_) wakes_at_uptime_ = UINT64_MAX;
   if (is_being_deleted_ || !serves()) return;
@@ -205,10 +221,12 @@ void MessageQueue::arm_timer() {
       !core_.is_held() && !core_.defers_deaths()) [[likely]]
     return;
   if (is_being_deleted_) return;
-  if (const auto next = relay_ ? relay_->next_due() : core_.next_expiry();
-      next && *next < wakes_at_) {
-    wakes_at_ = *next;
-    host_.wake_queue_at(id_, *next);
+  std::uint64_t next = (relay_ ? relay_->next_due() : core_.next_expiry()).value_or(UINT64_MAX);
+  if (core_.leads()) next = std::min(next, cache_.due_at());
+  if (next < wakes_at_) {
+    wakes_at_ = next;
+    wakes_about_ = uptime_at(next);
+    host_.wake_queue_at(id_, next);
   }
   arm_uptime_timer();
 }
@@ -219,6 +237,7 @@ std::uint64_t MessageQueue::next_uptime_event() {
   std::uint64_t next = core_.next_retry().value_or(UINT64_MAX);
   if (holds_.has_call()) next = std::min(next, holds_.call_ends_at());
   if (!core_.leads()) return next;
+  next = std::min(next, cache_.due_at_uptime());
   if (core_.defers_deaths()) next = std::min(next, next_try_of_deaths());
   if (is_unused()) next = std::min(next, last_used_ + expiry());
   const DeadLetterPublisher* letters = lanes_.find_dead_letters();
@@ -254,6 +273,7 @@ void MessageQueue::dead_letter(DeadLetter letter) {
 // clients that want the messages behind them, or of a length limit.
 bool MessageQueue::sets_letters_aside() const {
   const QueueSettings& settings = core_.settings();
+  if (core_.has_dying()) return settings.dead_letters_must_arrive();  // They are on disk already.
   const bool are_in_way = core_.consumers().count() != 0 || calls_.has_waiting() ||
                           settings.max_length || settings.max_length_bytes;
   return settings.dead_letters_must_arrive() || (are_in_way && lanes_.may_keep_letters());
@@ -268,6 +288,7 @@ bool MessageQueue::has_room_for_dead_letter() {
 
 // At-least-once dead letters do not count, because they may wait for ever.
 bool MessageQueue::has_unsent_letters() {
+  if (core_.has_dying()) return true;
   const PendingLetters* letters = lanes_.pending_letters();
   return letters && letters->has_unsent() && !core_.settings().dead_letters_must_arrive();
 }
@@ -295,31 +316,14 @@ void MessageQueue::compact() {
   // Whoever was to have the queue deleted may have failed, or have died before that.
   if (is_being_deleted_) host_.delete_queue(id_, {});
   core_.lanes().compact();
-  core_.lanes().for_each([this](QueueLevel level, const MessageLane& lane) {
-    if (!QueueStorage::takes_scarce_memory(journal_, lane)) return;
-    QueueStorage& storage = lanes_.storage_of(level);
-    storage.free_memory(needs_head());
-    rests_ |= storage.rests();
-    touched();
-  });
+  for (auto& lane : lanes_.storages()) lane.storage->compact();
+  cache_.offer_rest();
   if (core_.settings().is_of_exchange()) delete_if_forgotten();
   if (annotations_) {
     annotations_->table().sweep(4096);
     annotations_->follow_clock();
   }
   if (PendingLetters* letters = lanes_.pending_letters()) letters->lane().compact();
-}
-
-bool MessageQueue::needs_head() const {
-  const QueueSettings& settings = core_.settings();
-  return core_.leads() &&
-         (core_.consumers().count() != 0 || calls_.has_waiting() || core_.is_timed() || relay_ ||
-          settings.max_length || settings.max_length_bytes);
-}
-
-void MessageQueue::stop_resting() {
-  if (!std::exchange(rests_, false)) return;
-  for (auto& lane : lanes_.storages()) lane.storage->wake();
 }
 
 // ---- the queue of an exchange ----
@@ -376,18 +380,24 @@ ConsumerKey MessageQueue::client_of(const ConsumerKey& consumer) const {
 }
 
 bool MessageQueue::is_idle() {
-  const bool waits_for_time =
-      wakes_at_ != UINT64_MAX || wakes_at_uptime_ != UINT64_MAX || is_unused();
+  constexpr std::uint64_t kNear = 5000;  // Milliseconds.
+  is_due_ = is_due_ && !core_.leads();
+  const bool waits_for_time = is_due_ ||
+                              (wakes_at_ != UINT64_MAX && wakes_at_ < host_.wall_time() + kNear) ||
+                              wakes_at_uptime_ < host_.uptime() + kNear;
   const PendingLetters* letters = lanes_.pending_letters();
   if (links_ && links_->has_questions()) return false;
-  return !waits_for_time && !calls_.has_waiting() && (rests_ || !core_.lanes().is_stalled()) &&
-         !core_.defers_deaths() && !(relay_ && core_.ready_count() + core_.unacked_count() != 0) &&
+  return !waits_for_time && !calls_.has_waiting() && !core_.has_dying() &&
+         (cache_.rests() || !core_.lanes().is_stalled()) && !core_.defers_deaths() &&
+         !(relay_ && core_.ready_count() + core_.unacked_count() != 0) &&
          (!letters || letters->count() == 0);
 }
 
 void MessageQueue::stop_leading() {
   core_.lead(false);
   core_.start_over();
+  cache_.wake();
+  cache_.warm();
   holds_.forget_unstored(core_);
   for (auto& lane : lanes_.storages()) lane.storage->stop_reading_up();
   core_.pause(false);  // This replica would not hear that the next leader was told to resume.
@@ -402,8 +412,7 @@ void MessageQueue::stop_leading() {
 
 void MessageQueue::changed() {
   touched();
-  if (rests_ && needs_head()) [[unlikely]]
-    stop_resting();
+  cache_.changed();
   lanes_.store_changes();
   if (lanes_.find_dead_letters() || replication_ || links_) [[unlikely]]
     tell_of_changes();

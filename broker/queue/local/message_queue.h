@@ -16,6 +16,7 @@
 #include "broker/queue/local/link_consumers.h"
 #include "broker/queue/local/message_relay.h"
 #include "broker/queue/local/queue_annotations.h"
+#include "broker/queue/local/queue_cache.h"
 #include "broker/queue/local/queue_calls.h"
 #include "broker/queue/local/queue_lanes.h"
 #include "broker/queue/local/queue_replication.h"
@@ -73,9 +74,12 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
   QueueCore& core() { return core_; }
   QueueCalls& calls() { return calls_; }
   QueueLanes& lanes() { return lanes_; }
+  QueueCache& cache() { return cache_; }
   // Has to follow every call that may have changed the core.
   void changed();
   void set_time();
+  // A time in the past counts as now.
+  std::uint64_t uptime_at(std::uint64_t wall_time) const;
   // x-expires begins anew.
   void used();
   // So that the ages of messages are known.
@@ -105,7 +109,7 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
   void join(std::unique_ptr<QueueReplication> replication);
   QueueReplication* replication() { return replication_.get(); }  // Null: it is not replicated.
   QueueReplication::Progress replication_progress() const;
-  // Nothing waits for a time, for the disk or for another queue.
+  // Nothing waits for a time that is near, for the disk or for another queue.
   bool is_idle();
   // Forgets what only the leader knows: consumers, deliveries, waiting calls and timers' decisions.
   void stop_leading();
@@ -115,8 +119,6 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
   QueueAnswer get(const GetCall& call);
   // The core has got this consumer, which has link credit.
   void add_link_consumer(const ConsumerKey& key);
-  // Has the lanes read their next messages again, if they were paged out for lack of demand.
-  void stop_resting();
   bool has_unsent_letters();
   // REQUIRES: !is_being_deleted()
   void begin_deletion() {
@@ -135,7 +137,6 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
   void dead_letter(DeadLetter letter) override;
   bool has_room_for_dead_letter() override;
   std::uint64_t least_age(std::optional<ArrivalTimes::Span> arrival) override;
-  bool needs_head() const;
   bool sets_letters_aside() const;
   std::uint64_t next_try_of_deaths();
   void measure(QueueGauges& gauges) override;
@@ -157,7 +158,8 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
   QueueCore core_;
   QueueLanes lanes_{*this, core_};
   QueueCalls calls_{*this};
-  bool rests_ = false;  // A lane has paged out its next message, because nobody needed it.
+  QueueCache cache_{*this};
+  bool is_due_ = false;  // A timer has ended, and the queue has not been able to decide since.
   std::unique_ptr<MessageRelay> relay_;            // null: its messages are for consumers
   std::unique_ptr<DuplicateFilter> duplicates_;    // null: it takes them
   std::unique_ptr<QueueReplication> replication_;  // null: it is not replicated
@@ -165,6 +167,7 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
   std::unique_ptr<QueueAnnotations> annotations_;
   std::uint64_t wakes_at_ = UINT64_MAX;  // for its messages; milliseconds since 1970
   // Milliseconds of QueueHost::uptime().
+  std::uint64_t wakes_about_ = 0;  // The same as wakes_at_, unless the clock is set back.
   std::uint64_t wakes_at_uptime_ = UINT64_MAX;
   std::uint64_t last_used_ = 0;  // for its expiry
   DeliveryHolds holds_;

@@ -1,7 +1,9 @@
 #include "broker/queue/local/queue_browser.h"
 
 #include <algorithm>
+#include <map>
 
+#include "broker/model/message/stored_message.h"
 #include "broker/queue/local/message_queue.h"
 
 namespace coney {
@@ -29,8 +31,15 @@ bool QueueBrowser::look_at(const LaneCursor& at, QueuePosition position) {
     ++slice_.passed;
     return true;
   }
-  BrowsedMessage message{
-      .place = {at.level, position}, .message = entry.message, .facts = entry.facts()};
+  if (contents_ && (contents_->level != at.level || !is_in({contents_->view.positions}, position)))
+    return false;
+  if (entry.is_hollow() && !contents_) {
+    if (!slice_.messages.empty()) return false;
+    contents_ = BrowsedChunk{queue_.lanes().storage_of(at.level).view_with(position), at.level};
+  }
+  BrowsedMessage message{.place = {at.level, position},
+                         .message = entry.is_hollow() ? MessageRef() : entry.message,
+                         .facts = entry.facts()};
   if (unacked) {
     const QueueCore::Whose how = queue_.core().whose(entry);
     message.state = how == QueueCore::Whose::kDead      ? MessageState::kDead
@@ -131,7 +140,30 @@ void QueueBrowser::browse(const BrowseThen& then) {
     if (!at.paged || at.lost) break;
     return queue_.add_chunk(std::move(slice_), std::move(*at.paged), then);
   }
-  then(std::move(slice_));
+  contents_ ? answer_with_contents(then) : then(std::move(slice_));
+}
+
+void QueueBrowser::answer_with_contents(const BrowseThen& then) {
+  const auto fill = [then, backward = call_.backward](BrowseSlice slice) {
+    if (const std::optional<BrowsedChunk> chunk = std::exchange(slice.chunk, std::nullopt)) {
+      std::map<QueuePosition, MessageRef*> hollow;
+      for (BrowsedMessage& each : slice.messages) {
+        if (!each.message) hollow[each.place.position] = &each.message;
+      }
+      ChunkEntry entry;
+      for (ChunkReader reader = chunk->view.bytes->read(); reader.next(entry);) {
+        if (const auto found = hollow.find(entry.position); found != hollow.end())
+          *found->second = StoredMessage::decode(entry.payload, entry.persistent);
+      }
+    } else {
+      const MessagePlace last = slice.messages.back().place;
+      slice.next = {last.level, last.position + (backward ? 0 : 1)};
+    }
+    slice.in_chunk =
+        std::erase_if(slice.messages, [](const BrowsedMessage& each) { return !each.message; });
+    then(std::move(slice));
+  };
+  queue_.add_chunk(std::move(slice_), std::move(*contents_), fill);
 }
 
 }  // namespace coney

@@ -28,6 +28,7 @@ class QueueBrowser {
   bool is_full() const {
     return slice_.messages.size() + slice_.passed >= call_.most || bytes_ >= BrowseCall::kMostBytes;
   }
+  void answer_with_contents(const BrowseThen& then);
   bool look_forward(LaneCursor& at);
   bool look_backward(LaneCursor& at);
   bool look_at(const LaneCursor& at, QueuePosition position);
@@ -37,6 +38,8 @@ class QueueBrowser {
   const BrowseCall& call_;
   const Purpose purpose_;
   BrowseSlice slice_;
+  // The chunk of the slice's hollow messages. Such a slice has no message of another chunk.
+  std::optional<BrowsedChunk> contents_;
   std::uint64_t bytes_ = 0;  // Of the messages in slice_.
 };
 

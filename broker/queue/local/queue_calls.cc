@@ -76,13 +76,16 @@ bool QueueCalls::defers_removal(QueueCaller& caller, QueueAnswer& answer) {
   return true;
 }
 
-// A basic.get also waits for messages that are held, or paged out.
+// A basic.get also waits for messages that are held, or paged out. A deletion waits for the dead
+// letters of hollow messages.
 bool QueueCalls::must_wait(const WaitingCall& call) {
   if (queue_.replication() && !queue_.core().leads()) return true;
   if (call.behind > queue_.replication_progress().committed) return true;
+  if (std::holds_alternative<DeleteCall>(call.call) && queue_.core().has_dying())
+    return queue_.host().uptime() < call.patient_until;
   if (!std::holds_alternative<GetCall>(call.call)) return false;
   if (queue_.core().is_held()) return true;
-  queue_.stop_resting();
+  queue_.cache().wake();
   // The first message that has not expired may be paged out. If its chunk has been read already,
   // no answer of the disk would end the wait, so the chunk is put back now.
   for (queue_.core().expire(); queue_.core().lanes().is_stalled(); queue_.core().expire()) {

@@ -62,11 +62,13 @@ QueueStorage& QueueLanes::storage_of(QueueLevel level) {
 // Paging a lane in may make messages leave other lanes, including those that were already visited.
 void QueueLanes::store_lanes() {
   const std::size_t lanes = core_.lanes().count();
-  core_.lanes().for_each([this, lanes](QueueLevel level, MessageLane& lane) {
-    QueueStorage* storage = find_storage(level);
-    if (!storage && !queue_.journal().exceeds_window(lane, lanes)) return;
-    (storage ? *storage : storage_of(level)).changed(lanes, core_.leads());
-  });
+  for (bool has_filled = true; std::exchange(has_filled, false);) {
+    core_.lanes().for_each([&](QueueLevel level, MessageLane& lane) {
+      QueueStorage* storage = find_storage(level);
+      if (!storage && !queue_.journal().exceeds_window(lane, lanes)) return;
+      has_filled |= (storage ? *storage : storage_of(level)).changed(lanes, core_.leads());
+    });
+  }
   if (lanes == 1) return;
   for (LaneStorage& lane : storages_) lane.storage->take_departures();
 }

@@ -3,24 +3,15 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "amqp/properties.h"
 #include "broker/base/steady_time.h"
 #include "broker/queue/local/message_queue.h"
 
 namespace coney {
 namespace {
 
-// Returns seconds since 1970, or 0 if the message has no timestamp.
-std::uint64_t timestamp_of(const Message& message) {
-  const auto header = amqp::decode_content_header(message.header());
-  if (!header) return 0;
-  const auto list = amqp::PropertyList::decode(header->properties);
-  return list && list->timestamp ? *list->timestamp : 0;
-}
-
 void measure_age(MessageLane& lane, QueueHost& host, QueueGauges& gauges) {
   if (lane.ready_count() == 0) return;
-  const auto arrived = lane.arrivals().of(lane.has_next() ? lane.peek() : lane.next_fresh());
+  const auto arrived = lane.arrivals().of(lane.has_next_entry() ? lane.peek() : lane.next_fresh());
   if (!arrived) return;
   const std::uint64_t at = steady_time() - age_of(arrived, host.uptime()).least;
   if (gauges.oldest_ready_at == 0 || at < gauges.oldest_ready_at) gauges.oldest_ready_at = at;
@@ -32,24 +23,27 @@ void measure_lanes(MessageQueue& queue, QueueGauges& gauges) {
   core.lanes().for_each([&](QueueLevel, MessageLane& lane) {
     gauges.message_bytes_unacknowledged += lane.unacked_bytes();
     gauges.messages_persistent += lane.tracked_count();
-    paged += lane.paged_count();
-    paged_bytes += lane.paged_bytes();
+    paged += lane.paged_count() + lane.hollow_count();
+    paged_bytes += lane.paged_bytes() + lane.hollow_bytes();
     resident += lane.resident_bytes();
     measure_age(lane, queue.host(), gauges);
   });
   const std::uint64_t messages = gauges.messages_ready + gauges.messages_unacknowledged;
   const std::uint64_t bytes = gauges.message_bytes_ready + gauges.message_bytes_unacknowledged;
   gauges.messages_persistent = std::min(gauges.messages_persistent, messages);
-  gauges.messages_ram = messages - paged;
-  gauges.message_bytes_ram = bytes - paged_bytes;
+  gauges.messages_ram = std::min(
+      messages, messages + core.delayed_count() - std::min(paged, messages + core.delayed_count()));
+  gauges.message_bytes_ram = std::min(
+      bytes, bytes + core.delayed_bytes() - std::min(paged_bytes, bytes + core.delayed_bytes()));
   // Persistent messages are not told apart by their size.
   gauges.message_bytes_persistent =
       messages == 0 ? 0
                     : static_cast<std::uint64_t>(static_cast<double>(bytes) *
                                                  static_cast<double>(gauges.messages_persistent) /
                                                  static_cast<double>(messages));
-  gauges.memory = sizeof queue + gauges.message_bytes_unacknowledged + resident +
-                  gauges.messages_ram * sizeof(MessageLane::Entry);
+  gauges.memory = sizeof queue +
+                  std::min(gauges.message_bytes_unacknowledged, gauges.message_bytes_ram) +
+                  resident + gauges.messages_ram * sizeof(MessageLane::Entry);
   if (QueueAnnotations* annotations = queue.find_annotations())
     gauges.memory += annotations->table().bytes();
 }
@@ -77,8 +71,7 @@ void measure_queue(MessageQueue& queue, QueueGauges& gauges) {
   gauges.paused = core.is_paused();
   if (const ConsumerKey* active = core.consumers().active())
     gauges.active_consumer = queue.client_of(*active);
-  if (const Message* head = core.lanes().head())
-    gauges.head_message_timestamp = timestamp_of(*head);
+  gauges.head_message_timestamp = queue.cache().head_timestamp();
   measure_lanes(queue, gauges);
   if (const PendingLetters* letters = queue.lanes().pending_letters()) {
     gauges.messages_dlx = letters->count();

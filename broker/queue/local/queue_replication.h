@@ -64,6 +64,7 @@ class QueueReplication {
   virtual void bootstrap() = 0;
   virtual void restart(std::optional<GroupStart> found) = 0;
   virtual void on_time() = 0;
+  virtual bool is_quiescent() const = 0;
   virtual void end_turn() = 0;
   virtual void logged(bool durable) = 0;
   virtual void retry_disk() = 0;

@@ -102,7 +102,6 @@ void QueueStorage::placed(QueuePosition position) {
 
 void QueueStorage::left(const PositionRun& run) {
   if (std::erase(removed_, run) != 0) return;
-  pages_.wake();
   std::vector<ReadyMessage> paged;  // that another replica has let go
   for (QueuePosition at = run.first; at != run.end();) {
     const PagedRange* range = lane_.paged_at_or_behind(at);
@@ -224,30 +223,29 @@ void QueueStorage::returned(QueuePosition first, std::uint64_t count) {
 }
 
 // Paging in makes the queue deliver, which makes messages leave.
-void QueueStorage::changed(std::size_t lanes, bool leads) {
+bool QueueStorage::changed(std::size_t lanes, bool leads) {
   take_departures();
-  while (lane_.is_paged()) {
+  bool has_filled = false;
+  while (lane_.is_paged() || lane_.hollow_count() != 0) {
     pages_.read_ahead();
     if (leads) pages_.measure_next();
-    if (lane_.departures().empty()) break;
+    const bool fills = lane_.hollow_count() != 0 && pages_.fill_next(leads);
+    has_filled |= fills;
+    if (!fills && lane_.departures().empty()) break;
     take_departures();
   }
   mark_delivered(lane_.next_fresh());
   if (journal_.exceeds_window(lane_, lanes) && !journal_.congested()) {
     pages_.page_out(journal_.queue_window() / lanes / 4);
   }
+  return has_filled;
 }
 
-bool QueueStorage::takes_scarce_memory(const QueueJournal& journal, const MessageLane& lane) {
-  constexpr std::uint64_t kShrunkWindow = std::uint64_t{1} << 20;
-  return journal.queue_window() <= kShrunkWindow && lane.resident_bytes() > 2 * kChunkTargetBytes;
-}
-
-void QueueStorage::free_memory(bool needs_head) {
-  while (!journal_.congested() && pages_.page_out_backlog()) {
-  }
-  while (!needs_head && !journal_.congested() && pages_.page_out_large_head()) {
-  }
+void QueueStorage::evict(bool keeps_head, bool hollows) {
+  const auto may_write = [this] { return journal_.takes_evictions(); };
+  pages_.evict_fresh(keeps_head, journal_.least_eviction(), may_write);
+  if (hollows || pages_.is_reading_up())
+    pages_.evict_delivered(!pages_.rests(), journal_.least_eviction(), may_write);
 }
 
 void QueueStorage::take_departures() {

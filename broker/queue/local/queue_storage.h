@@ -6,6 +6,7 @@
 
 #include "broker/base/fifo.h"
 #include "broker/base/ids.h"
+#include "broker/base/short_fifo.h"
 #include "broker/config/config.h"
 #include "broker/queue/interfaces/disk_tenant.h"
 #include "broker/queue/interfaces/queue_journal.h"
@@ -58,14 +59,13 @@ class QueueStorage final : public DiskTenant, private QueueDisk {
   // After every change of the lane: logs what has left, pages in and out. The queue has that many
   // lanes, which share its window.
   // Only a leader measures its chunks, because only a leader applies the limits.
-  void changed(std::size_t lanes, bool leads);
-  // The windows of many queues may together be too much for a node that is short of memory.
-  static bool takes_scarce_memory(const QueueJournal& journal, const MessageLane& lane);
-  // Unless `needs_head` is set, even the next message may leave the memory until wake().
-  void free_memory(bool needs_head);
+  // Returns true if it has filled hollow messages, after which other lanes may need theirs.
+  bool changed(std::size_t lanes, bool leads);
+  // Unless `keeps_head` is set, even the next message may leave the memory until wake().
+  void evict(bool keeps_head, bool hollows);
   void take_settings(const QueueSettings& settings) { pages_.take_settings(settings); }
-  bool rests() const { return pages_.rests(); }
   void wake() { pages_.wake(); }
+  void compact() { pages_.compact(); }
   void take_departures();
   void restore(RecoveredQueue& recovered);
   // After a restart, the messages before `end` are flagged as redelivered.
@@ -79,6 +79,8 @@ class QueueStorage final : public DiskTenant, private QueueDisk {
   void stop_reading_up() { pages_.stop_reading_up(); }
   bool is_paged_out(QueuePosition position) { return pages_.is_paged_out(position); }
   std::optional<ChunkView> view(const PagedRange& range) { return pages_.view(range); }
+
+  ChunkView view_with(QueuePosition position) { return pages_.view_with(position); }
 
   // ---- chunks that cannot be read ----
   // Calls `then`, perhaps later, with the answer that read() is to get in place of `error`.
@@ -139,7 +141,7 @@ class QueueStorage final : public DiskTenant, private QueueDisk {
   const Durability durability_;
   QueueReplication* replication_;
   QueuePages pages_;
-  Fifo<Label> labels_;
+  ShortFifo<Label> labels_;
   std::vector<OpenTransaction> open_transactions_;
   std::vector<PositionRun> removed_;  // that were paged out, and that the group has yet to settle
   std::vector<TxId> move_waits_for_;  // transactions in which messages had left when it began

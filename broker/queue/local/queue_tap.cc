@@ -19,7 +19,9 @@ void tap_if_ready(MessageQueue& queue, QueuePosition position, std::string_view 
   using State = MessageLane::State;
   MessageLane* lane = queue.core().lanes().find(level_of(position));
   const MessageLane::Entry* entry = lane ? lane->find(place_of(position)) : nullptr;
-  if (!entry || (entry->state() != State::kFresh && entry->state() != State::kReturned)) return;
+  if (!entry || entry->is_hollow() ||
+      (entry->state() != State::kFresh && entry->state() != State::kReturned))
+    return;
   tap_queue(queue, {.kind = StepKind::kDropped, .reason = reason, .position = position},
             entry->message);
 }
@@ -34,7 +36,8 @@ void tap_if_ready(MessageQueue& queue, QueuePosition position, std::string_view 
     if (!queue.core().is_with_client(at)) continue;
     MessageStep step{.kind = returns ? StepKind::kRequeued : StepKind::kAcknowledged};
     if (!returns) step.position = at;
-    tap_queue(queue, step, queue.core().lanes().of(at).find(place_of(at))->message);
+    const MessageLane::Entry& entry = *queue.core().lanes().of(at).find(place_of(at));
+    if (!entry.is_hollow()) tap_queue(queue, step, entry.message);
   }
 }
 

@@ -18,18 +18,19 @@ constexpr int kReadsAtOnce = 4;
 void QueuePages::release_all() {
   for (Page& page : chunks_) page.chunk.release();
   chunks_.clear();
+  hollow_end_ = 0;
 }
 
 // ---- finding ----
 
-QueuePages::Chunks::iterator QueuePages::find(ChunkNumber number) {
+QueuePages::Chunks::Iterator QueuePages::find(ChunkNumber number) {
   const auto measured = at_or_behind(next_measured_);  // It can be far from the head.
   if (measured != chunks_.end() && measured->number == number) return measured;
   return std::find_if(chunks_.begin(), chunks_.end(),
                       [number](const Page& page) { return page.number == number; });
 }
 
-QueuePages::Chunks::iterator QueuePages::at_or_behind(QueuePosition position) {
+QueuePages::Chunks::Iterator QueuePages::at_or_behind(QueuePosition position) {
   return std::lower_bound(
       chunks_.begin(), chunks_.end(), position,
       [](const Page& page, QueuePosition at) { return page.positions.last < at; });
@@ -72,83 +73,82 @@ QueuePages::Page& QueuePages::add(Chunk chunk) {
 void QueuePages::page_out(std::uint64_t keep) {
   const auto from = lane_.first_to_page_out(keep);
   if (!from || *from >= keep_from_ || *from < needed_end_) return;
-  auto at = at_or_behind(*from);
-  if (at == chunks_.end() || at->positions.first > *from) {
-    write_rest(*from);
-    at = at_or_behind(*from);
-  }
-  note_holes(*at, *from);
-  lane_.page_out(*from, at->positions.last);
-  at->paged_from = *from;
-  at->paged_count = lane_.last_paged().count;
+  page_out_from(*from);
 }
 
-bool QueuePages::page_out_backlog() {
-  const std::uint64_t before = lane_.resident_bytes();
-  page_out(kChunkTargetBytes);
-  if (lane_.resident_bytes() == before) return false;
-  if (ahead_bytes_ < kEnoughAhead && lane_.has_next()) {
-    ahead_.emplace_front(lane_.next_fresh(), kEnoughAhead);
-    ahead_bytes_ += kEnoughAhead;
-  }
-  return true;
+// Pages out the rest of the chunk with this message, which it writes if there is none.
+QueuePages::Page& QueuePages::page_out_from(QueuePosition from) {
+  Page* const known = page_with(from);
+  if (known) note_counts(*known, from);
+  Page& page = known ? *known : write_rest(from);
+  assert(!page.paged_from || from < *page.paged_from);
+  note_holes(page, from);
+  lane_.page_out(from, page.positions.last);
+  page.paged_from = from;
+  page.paged_count = lane_.paged_at_or_behind(from)->count;
+  hollow_end_ = std::min(hollow_end_, from);
+  return page;
 }
 
-// A message of that size has a chunk of its own.
-bool QueuePages::page_out_large_head() {
-  const QueuePosition end = lane_.is_paged() ? lane_.first_paged().first : UINT64_MAX;
-  std::optional<QueuePosition> last;
-  lane_.visit(lane_.next_fresh(), [&](const ResidentMessage& each) {
-    if (each.position >= end) return false;
-    const bool is_large = each.message->size() > kChunkTargetBytes;
-    last = is_large ? std::optional(each.position) : std::nullopt;
+// Under another leader, the messages may have been returned since their chunk was written.
+void QueuePages::note_counts(Page& page, QueuePosition from) {
+  std::vector<CountedRange> counts;
+  lane_.visit(from, [&](const ResidentMessage& each) {
+    if (each.position > page.positions.last) return false;
+    if (each.facts.counts == DeliveryCounts{} &&
+        (!each.facts.redelivered || each.position < delivered_))
+      return true;
+    if (counts.empty() || counts.back().positions.last + 1 != each.position ||
+        counts.back().counts != each.facts.counts)
+      counts.push_back({{each.position, 0}, each.facts.counts});
+    counts.back().positions.last = each.position;
     return true;
   });
-  if (!last || *last >= keep_from_ || *last < needed_end_) return false;
-  if (!page_with(*last)) write_rest(*last);
-  Page& page = *page_with(*last);
-  if (page.positions.first != page.positions.last) return false;
-  lane_.page_out(*last, *last);
-  page.paged_from = *last;
-  page.paged_count = 1;
-  for (Page& each : chunks_) each.arrived = nullptr;
-  ahead_.clear();
-  ahead_bytes_ = 0;
-  rests_ = true;
-  return true;
+  for (const auto& [range, known] : page.counts) {
+    if (page.paged_from && range.last >= *page.paged_from)
+      counts.push_back({{std::max(range.first, *page.paged_from), range.last}, known});
+  }
+  page.counts = std::move(counts);
 }
 
 // A follower's messages leave in the order in which the leader's consumers settle them. Those that
 // have left must not come back with the chunk, nor be counted when they are named again.
 void QueuePages::note_holes(Page& page, QueuePosition from) {
   std::vector<PositionRange> lives;
-  if (page.positions.first < from) lives.push_back({page.positions.first, from - 1});
+  const auto add = [&lives](QueuePosition first, QueuePosition last) {
+    if (lives.empty() || lives.back().last + 1 != first) lives.push_back({first, 0});
+    lives.back().last = last;
+  };
+  if (page.positions.first < from) add(page.positions.first, from - 1);
   lane_.visit(from, [&](const ResidentMessage& each) {
     if (each.position > page.positions.last) return false;
-    if (lives.empty() || lives.back().last + 1 != each.position)
-      lives.push_back({each.position, 0});
-    lives.back().last = each.position;
+    add(each.position, each.position);
     return true;
   });
+  for (const PositionRange& range : page.lives.empty() ? std::vector{page.positions} : page.lives) {
+    if (page.paged_from && range.last >= *page.paged_from)
+      add(std::max(range.first, *page.paged_from), range.last);
+  }
   if (lives != std::vector{page.positions}) page.lives = std::move(lives);
 }
 
 // A chunk of what stands from there on, up to the next one that there is.
-void QueuePages::write_rest(QueuePosition from) {
+QueuePages::Page& QueuePages::write_rest(QueuePosition from, QueuePosition end) {
   const auto next = at_or_behind(from);
   const QueuePosition limit =
-      std::min(keep_from_, next == chunks_.end() ? UINT64_MAX : next->positions.first);
+      std::min({keep_from_, end, next == chunks_.end() ? UINT64_MAX : next->positions.first});
   ChunkBuilder builder;
   lane_.visit(from, [&](const ResidentMessage& each) {
+    if (each.position >= limit) return false;
     const StoredMessage stored(*each.message);
     const std::size_t size = stored.prefix().size() + stored.data().size();
-    if (each.position >= limit || !builder.has_room_for(size)) return false;
+    if (!builder.has_room_for(size)) return false;
     builder.add(each.position, each.message->persistent(), each.facts, stored.prefix(),
                 stored.data(), !each.tracked);
     return true;
   });
   const auto stream = builder.all_left_out() ? SegmentStream::kSpill : SegmentStream::kDurable;
-  add(builder.finish(id_, stream));
+  return add(builder.finish(id_, stream));
 }
 
 // ---- back into memory ----
@@ -168,7 +168,7 @@ bool QueuePages::read_up_to(QueuePosition position) {
 }
 
 void QueuePages::read_ahead() {
-  const bool stalled = lane_.is_stalled();
+  const bool stalled = lane_.ready_count() != 0 && !lane_.has_next_entry();
   // What was put back is gone when nothing is left to deliver: delivered, or paged out again.
   while (!ahead_.empty() && (stalled || ahead_.front().first < lane_.next_fresh())) {
     ahead_bytes_ -= ahead_.front().second;
@@ -194,7 +194,8 @@ void QueuePages::take_what_is_there() {
       continue;
     }
     if (!page.bytes() || page.is_too_new) return;
-    const QueueChunk::Bytes chunk = page.arrived ? std::move(page.arrived) : page.chunk.bytes();
+    const QueueChunk::Bytes chunk = page.bytes();
+    page.arrived = nullptr;
     if (stops_at_newer_message(page, *chunk)) return;
     put_back(page, *chunk);
   }
@@ -247,7 +248,7 @@ void QueuePages::put_back(Page& page, const Chunk& chunk) {
   page.paged_from.reset();
   page.paged_count = 0;
   page.is_estimated = false;
-  ahead_.emplace_back(page.positions.last, chunk.bytes().size());
+  ahead_.push_back({page.positions.last, chunk.bytes().size()});
   ahead_bytes_ += chunk.bytes().size();
   if (page.live == 0) shrink(find(page.number), 0);
   lane_.paged_in();
@@ -389,7 +390,7 @@ void QueuePages::returned(const PositionRun& run, DeliveryCounts counts) {
 }
 
 // Fewer messages live in a chunk; without any it goes. Returns the next one.
-QueuePages::Chunks::iterator QueuePages::shrink(Chunks::iterator at, std::uint64_t messages) {
+QueuePages::Chunks::Iterator QueuePages::shrink(Chunks::Iterator at, std::uint64_t messages) {
   at->live -= std::min(messages, at->live);
   if (at->live == 0) {
     leave_behind(at->chunk.place().file);
@@ -431,6 +432,11 @@ void QueuePages::read(ChunkNumber number, StorageResult<std::shared_ptr<const Ch
   if (at == chunks_.end()) return;
   const QueueChunk::Read read = at->chunk.read();
   if (read.moves && chunk) write_copy(*at, **chunk);
+  if (chunk) at->corrupt.reset();
+  if (!chunk && chunk.error().code == StorageErrorCode::kCorrupt && at->has_hollow)
+    at->corrupt = chunk.error();
+  if (std::exchange(at->is_to_fill, false) && !at->corrupt)
+    chunk ? fill(*at, **chunk) : at->chunk.fail();
   // The chunk is not kept. If its messages are needed soon, read_ahead() asks for it again.
   if (read.wanted && needs_measuring(*at)) return measure(*at, chunk);
   if (!chunk && chunk.error().code == StorageErrorCode::kCorrupt) {
@@ -438,7 +444,6 @@ void QueuePages::read(ChunkNumber number, StorageResult<std::shared_ptr<const Ch
     if (at->paged_from && !at->arrived) at->corrupt = chunk.error();
     return;
   }
-  if (chunk) at->corrupt.reset();
   // What was read to be moved is not kept: it may not be needed for long.
   if (!read.wanted || !at->paged_from) return;
   if (rests_ && at->positions.first >= needed_end_) return;

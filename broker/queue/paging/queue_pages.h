@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "broker/base/fifo.h"
+#include "broker/base/short_fifo.h"
 #include "broker/model/arguments/queue_settings.h"
 #include "broker/queue/core/message_lane.h"
 #include "broker/queue/paging/chunk_view.h"
@@ -55,6 +56,9 @@ class QueuePages {
   QueuePages& operator=(const QueuePages&) = delete;
 
   bool empty() const { return chunks_.empty(); }
+  void compact() {
+    if (chunks_.empty()) chunks_.shrink_to_fit();
+  }
   // What stands there or behind stays in memory: it does not count yet (an open transaction).
   void keep_from(QueuePosition position) { keep_from_ = position; }
   // The queue is deleted: nothing of it is needed on disk. Just destroyed, everything stays there.
@@ -67,12 +71,16 @@ class QueuePages {
 
   // Takes one chunk's worth out of memory, but nothing of the first `keep` bytes.
   void page_out(std::uint64_t keep);
-  // The same with all but the first chunk's worth. Nothing is read ahead before the next message
-  // has left. Returns false if there was nothing to take.
-  bool page_out_backlog();
-  // Pages out a large message that page_out_backlog() has left. Nothing is then read ahead until
-  // wake(). Returns false if there is no such message.
-  bool page_out_large_head();
+  // ---- for the node's budget: queue_pages_eviction.cc ----
+  using MayWrite = std::function<bool()>;
+  // Pages out all that was never delivered, unless that is less than `least` bytes. With
+  // `keeps_head`, the first chunk's worth stays. Otherwise nothing is read ahead until wake().
+  void evict_fresh(bool keeps_head, std::uint64_t least, const MayWrite& may_write);
+  // Hollows out the messages that have been delivered, by this leader or by an earlier one.
+  void evict_delivered(bool keeps_head, std::uint64_t least, const MayWrite& may_write);
+  // Fills the hollow message that is needed next, or asks for its chunk. Returns true if the lane
+  // has changed. Only a leader needs its next message.
+  bool fill_next(bool leads);
   bool rests() const { return rests_; }
   void wake() { rests_ = false; }
   // Asks for what will be needed soon.
@@ -80,6 +88,7 @@ class QueuePages {
   // Whether this message and all in front of it are in memory. If they are not, read_ahead() brings
   // them back. They are not paged out again until stop_reading_up().
   bool read_up_to(QueuePosition position);
+  bool is_reading_up() const { return needed_end_ != 0; }
   void stop_reading_up() { needed_end_ = 0; }
   // These messages have left the queue (MessageLane::departures).
   void departed(const PositionRun& run);
@@ -128,6 +137,9 @@ class QueuePages {
   // damaged. REQUIRES: a range of the lane.
   std::optional<ChunkView> view(const PagedRange& range);
 
+  // The same for the whole chunk of a hollow message.
+  ChunkView view_with(QueuePosition position);
+
   // Starts to move what lives in a file elsewhere. Call left() when nothing is_leaving() any more
   // and what was written since is synced: then the file is released.
   void leave(const std::shared_ptr<SegmentFile>& file);
@@ -171,24 +183,31 @@ class QueuePages {
     bool restored = false;  // a restart has found it
     // A restart would leave out some messages of the chunk, and of the copy that is being written.
     bool has_transient = false, copy_has_transient = false;
+    bool has_hollow = false, is_to_fill = false;
     bool is_too_new = false;    // See QueueDisk::stopped_at().
     bool is_estimated = false;  // The lane does not have the true size of the paged bodies.
     std::optional<StorageError> corrupt;
 
     const QueueChunk::Bytes& bytes() const { return arrived ? arrived : chunk.bytes(); }
   };
-  using Chunks = Fifo<Page>;
+  using Chunks = ShortFifo<Page>;
   class Storing;
 
   bool lives(const Page& page, const ChunkEntry& entry);
-  Chunks::iterator find(ChunkNumber number);
-  Chunks::iterator at_or_behind(QueuePosition position);  // the first that ends there or later
+  Chunks::Iterator find(ChunkNumber number);
+  Chunks::Iterator at_or_behind(QueuePosition position);  // the first that ends there or later
   Page* page_with(QueuePosition position);
   Page& add(Chunk chunk);
   Page& first_paged();
   bool needs_next_page() const;
+  Page& page_out_from(QueuePosition from);
+  void note_counts(Page& page, QueuePosition from);
+  bool may_evict();
+  QueuePosition end_of_head();
+  std::optional<QueuePosition> next_to_fill(bool leads);
+  void fill(Page& page, const Chunk& chunk);
   void note_holes(Page& page, QueuePosition from);
-  void write_rest(QueuePosition from);
+  Page& write_rest(QueuePosition from, QueuePosition end = UINT64_MAX);
   void take_what_is_there();
   bool stops_at_newer_message(Page& page, const Chunk& chunk);
   void put_back(Page& page, const Chunk& chunk);
@@ -196,7 +215,7 @@ class QueuePages {
   MessageFacts facts_of(const Page& page, const ChunkEntry& entry) const;
   void give_up(Page& page);
   void write_copy(Page& page, const Chunk& chunk);
-  Chunks::iterator shrink(Chunks::iterator at, std::uint64_t messages);
+  Chunks::Iterator shrink(Chunks::Iterator at, std::uint64_t messages);
   void leave_behind(const QueueChunk::File& file);
   bool is_paged_out(const Page& page, QueuePosition position) const;
   void note_estimate(Page& page);
@@ -210,11 +229,12 @@ class QueuePages {
   std::uint64_t last_number_ = 0;
   QueuePosition keep_from_ = UINT64_MAX;
   QueuePosition needed_end_ = 0;
+  QueuePosition hollow_end_ = 0;  // In front of it, there is nothing left to hollow out.
   bool rests_ = false;
   std::vector<PositionRun> departing_;
   QueuePosition delivered_ = 0;  // before the restart
   // What was put back and not delivered yet: last position and bytes.
-  Fifo<std::pair<QueuePosition, std::uint64_t>> ahead_;
+  ShortFifo<std::pair<QueuePosition, std::uint64_t>> ahead_;
   // Files that still hold chunks of which nothing lives.
   std::vector<std::weak_ptr<SegmentFile>> left_behind_;
   std::uint64_t ahead_bytes_ = 0;

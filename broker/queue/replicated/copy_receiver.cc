@@ -59,7 +59,6 @@ void CopyReceiver::store(const CopyPart& part) {
 }
 
 void CopyReceiver::advance(const CopyPart& part, RaftGroup& raft) {
-  if (part.messages) queue_.compact();  // No memory alarm stops a copy.
   if (part.is_last) {
     copy_.reset();
     copied_.end_copy();

@@ -75,6 +75,7 @@ class MessageReplica final : public QueueReplication, public GroupedQueue {
   bool hand_over(NodeNumber to) override { return replica_.hand_over(to); }
   void bootstrap() override { replica_.start(); }
   void restart(std::optional<GroupStart> found) override { replica_.restart(std::move(found)); }
+  bool is_quiescent() const override { return replica_.is_quiescent(); }
   void on_time() override { replica_.on_time(); }
   void end_turn() override;
   void logged(bool durable) override;

@@ -105,6 +105,8 @@ void Replica::account_for_memory() {
   limits.kept_for_catching_up = std::max(even, most - std::min(most, kept_.of_others()));
   limits.window = std::min(limits.window, most / 2);
   if (leads() && !place_.links->alarms().empty()) limits.left_behind = left_behind();
+  if (raft_->is_quiescent() && place_.links->versions().all_have(link_version::kBudgets))
+    limits.slowdown = 300;
   raft_->set_limits(limits);
 }
 

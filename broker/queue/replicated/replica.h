@@ -87,6 +87,7 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   bool is_readable() const {
     return votes_here() && !raft_->needs_snapshot() && !intake_.spares_disk();
   }
+  bool is_quiescent() const { return raft_ && raft_->is_quiescent(); }
   // A reachable node that lacks much or all of the queue, or 0 if there is none.
   NodeNumber behind() const;
   // Of a stream: the first offset that the leader has last reported, or 0 before its first report.

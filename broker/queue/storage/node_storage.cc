@@ -175,6 +175,7 @@ NodeStorage::~NodeStorage() {
 }
 
 void NodeStorage::memory_used(std::uint64_t used, std::uint64_t limit) {
+  budget_.measured(used, limit);
   // Full up to half of the limit, a sixteenth where the alarm is near.
   std::uint64_t window = options_.queue_window;
   if (used > limit / 2) window /= 2;
@@ -224,9 +225,17 @@ StorageResult<DeliverySlot> NodeStorage::delivery_slot(StoredQueueId queue) {
 }
 
 // The limit shrinks with the queues' window when memory is short.
+std::uint64_t NodeStorage::most_pending() const {
+  return std::clamp(3 * queue_window(), kMostPending / 16, kMostPending);
+}
+
 bool NodeStorage::congested() const {
-  const std::uint64_t most = std::clamp(3 * queue_window(), kMostPending / 16, kMostPending);
-  return is_disk_full() || log_->pending_bytes() > most || segments_->bytes_in_flight() > most ||
+  return log_->pending_bytes() > most_pending() || are_segments_congested();
+}
+
+bool NodeStorage::are_segments_congested() const {
+  const std::uint64_t most = most_pending();
+  return is_disk_full() || segments_->bytes_in_flight() > most ||
          refused_bytes_.load(std::memory_order_relaxed) > static_cast<std::int64_t>(most);
 }
 

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "broker/base/ids.h"
+#include "broker/queue/interfaces/memory_budget.h"
 #include "broker/queue/storage/storage_options.h"
 #include "broker/queue/storage/storage_space.h"
 #include "persistence/deliveries/delivery_map.h"
@@ -66,6 +67,7 @@ class NodeStorage final : private CompactionSink {
   // Bytes of ready messages that one queue may keep in memory: fewer the more memory is in use.
   std::uint64_t queue_window() const { return queue_window_.load(std::memory_order_relaxed); }
   void memory_used(std::uint64_t used, std::uint64_t limit);
+  MemoryBudget& budget() { return budget_; }
 
   // Restores the reserve, and gives space back if little more than `free_limit` is free. Call it
   // several times a second, from one thread at a time. REQUIRES: started.
@@ -87,6 +89,8 @@ class NodeStorage final : private CompactionSink {
 
   // Publishers should wait, because the disk is full or too much is on its way there.
   bool congested() const;
+  // The same without the log.
+  bool are_segments_congested() const;
   // So many bytes more (or fewer) of chunks wait in memory for the disk to take them.
   void refused(std::int64_t bytes) { refused_bytes_.fetch_add(bytes, std::memory_order_relaxed); }
 
@@ -106,6 +110,7 @@ class NodeStorage final : private CompactionSink {
         queue_window_(options.queue_window),
         shard_spaces_(shards_.size()) {}
 
+  std::uint64_t most_pending() const;
   void raise_format();
   void use_delivery_map(Recovery& recovery);
   StorageResult<void> start_writers(const DataDirectoryPaths& directory, const Recovery& recovery);
@@ -118,6 +123,7 @@ class NodeStorage final : private CompactionSink {
   const DataDirectoryPaths directory_;
   const std::vector<ShardStorage*> shards_;
   DiskReserve reserve_;
+  MemoryBudget budget_{shards_.size(), options_.most_cached};
   std::atomic<std::uint64_t> claimed_bytes_{0};
   std::chrono::steady_clock::time_point shrinks_at_{};
   std::unique_ptr<DeliveryMap> delivery_map_;

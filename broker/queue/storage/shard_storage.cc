@@ -18,6 +18,7 @@ constexpr std::uint64_t kTicksPerPageAge = 20;  // 5 s
 
 void ShardStorage::attach(NodeStorage& node) {
   node_ = &node;
+  cache_.attach(node.budget(), index_of(shard_));
   queue_window_ = node.queue_window();
   // Ids of this process: a random start keeps them apart from those of earlier ones.
   std::random_device random;
@@ -145,6 +146,8 @@ bool ShardStorage::claim_room(std::uint64_t bytes) {
 }
 
 void ShardStorage::submit() {
+  cached_pages_.follow();
+  cache_.end_turn([this] { return takes_evictions(); });
   write_marks();
   submit_batch();
   entry_room_ = attached() && node_->is_disk_full() ? 0 : kUnclaimedRoom;
@@ -284,10 +287,11 @@ void ShardStorage::tick() {
     host_.visit_queues([](StoredQueue& queue) { queue.retry_disk(); });
   }
   ++ticks_;
+  cache_.tick();
   if (ticks_ % kTicksPerPageAge == 0) stream_pages_.age();
   start_retirement();
   for (Leaving& leaving : leaving_) go_on(leaving);
-  if (ticks_ % kTicksPerSpace == 0) tell_space();
+  if (ticks_ >= next_space_tick_) tell_space();
   host_.storage_news();
 }
 
@@ -350,9 +354,13 @@ void ShardStorage::handle(SegmentsSyncedMail& mail) {
   leaving_.erase(at);
 }
 
+// The more queues there are, the more rarely they are asked.
 void ShardStorage::tell_space() {
+  constexpr std::uint64_t kTenantsPerTick = 250;
+  std::uint64_t tenants = 0;
   std::vector<QueueSpace> spaces;
-  for_each_tenant([&spaces](const DiskTenant& tenant) {
+  for_each_tenant([&](const DiskTenant& tenant) {
+    ++tenants;
     const QueueSpace space = tenant.space();
     if (space.chunks == 0) return;
     if (!spaces.empty() && spaces.back().queue == space.queue) {  // another lane
@@ -369,6 +377,7 @@ void ShardStorage::tell_space() {
                     spaces.end(),
                     [](const auto& a, const auto& b) { return a.live_bytes > b.live_bytes; });
   spaces.resize(count);
+  next_space_tick_ = ticks_ + kTicksPerSpace + tenants / kTenantsPerTick;
   node_->tell_space(shard_, std::move(spaces));
 }
 
@@ -393,7 +402,17 @@ void ShardStorage::write(const LaneId& lane, ChunkNumber number,
 }
 
 void ShardStorage::read(const LaneId& lane, ChunkNumber number, const ChunkRef& place) {
-  node_->segments().read(place, *this, remember(lane, number, place.length));
+  waiting_reads_.emplace_back(remember(lane, number, place.length), place);
+  start_reads();
+}
+
+void ShardStorage::start_reads() {
+  constexpr std::uint64_t kMostReading = std::uint64_t{4} << 20;
+  for (; !waiting_reads_.empty() && reading_bytes_ < kMostReading; waiting_reads_.pop_front()) {
+    const auto& [cookie, place] = waiting_reads_.front();
+    reading_bytes_ += place.length;
+    node_->segments().read(place, *this, cookie);
+  }
 }
 
 void ShardStorage::abandon_requests(QueueId queue) {
@@ -426,6 +445,8 @@ void ShardStorage::handle(ChunkWrittenMail& mail) {
 void ShardStorage::handle(ChunkReadMail& mail) {
   const Request request = forget(mail.cookie);
   if (request.then) return request.then(std::move(*mail.chunk));
+  reading_bytes_ -= static_cast<std::uint64_t>(request.bytes);
+  start_reads();
   const bool damaged = !*mail.chunk && mail.chunk->error().code == StorageErrorCode::kCorrupt;
   if (damaged) node_->tell_damage(static_cast<std::uint64_t>(request.bytes));
   retry_chunks_ = retry_chunks_ || !*mail.chunk;

@@ -58,6 +58,7 @@ class ShardStorage final : public QueueJournal, public LogSink, public SegmentSi
   // Publishers should wait (ShardConnections::wait_for_storage).
   bool begin_move(const std::shared_ptr<SegmentFile>& file) override;
   bool congested() const override;
+  bool takes_evictions() const override { return !node_->are_segments_congested(); }
 
   // What streams have read lately.
   PageCache& stream_pages() { return stream_pages_; }
@@ -151,6 +152,7 @@ class ShardStorage final : public QueueJournal, public LogSink, public SegmentSi
   bool claim_room(std::uint64_t bytes) override;
   void submit_batch();
   void write_marks();
+  void start_reads();
   LogShard log_shard() const;
   std::uint64_t new_id();
   SegmentCookie remember(const LaneId& lane, ChunkNumber number, std::int64_t bytes);
@@ -185,6 +187,11 @@ class ShardStorage final : public QueueJournal, public LogSink, public SegmentSi
   Retirement retirement_;
   std::vector<Leaving> leaving_;
   PageCache stream_pages_;
+  CachedPages cached_pages_{cache_, stream_pages_};
+  // The reads of queues that wait, because the answers to earlier ones may fill the memory.
+  Fifo<std::pair<SegmentCookie, ChunkRef>> waiting_reads_;
+  std::uint64_t reading_bytes_ = 0;
+  std::uint64_t next_space_tick_ = kTicksPerSpace;
   std::uint64_t ticks_ = 0;
   std::int64_t refused_bytes_ = 0;   // of chunks that wait in memory for the disk to take them
   std::uint64_t claimed_bytes_ = 0;  // in this turn

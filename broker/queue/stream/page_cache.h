@@ -7,6 +7,7 @@
 #include <unordered_map>
 
 #include "broker/base/ids.h"
+#include "broker/queue/interfaces/shard_cache.h"
 #include "broker/queue/paging/queue_pages.h"
 #include "broker/queue/stream/stream_page.h"
 
@@ -25,6 +26,9 @@ class PageCache {
   void put(QueueId queue, ChunkNumber number, StreamPagePtr page);
   // What was not used since the last call goes.
   void age();
+  void shrink_to(std::size_t bytes) {
+    while (bytes_ > bytes) drop_last();
+  }
   std::size_t bytes() const { return bytes_; }
 
  private:
@@ -50,6 +54,26 @@ class PageCache {
   std::unordered_map<Key, std::list<Held>::iterator, KeyHash> places_;
   std::size_t bytes_ = 0;
   std::uint64_t age_ = 1;
+};
+
+// Puts a PageCache under the node's budget.
+class CachedPages final : public CacheUser {
+ public:
+  CachedPages(ShardCache& cache, PageCache& pages)
+      : CacheUser(cache, CacheKind::kStreams), pages_(pages) {}
+  // Is called in each turn.
+  void follow() {
+    if (pages_.bytes() != weighed_) warm();
+  }
+
+ private:
+  std::uint64_t weigh() override { return weighed_ = pages_.bytes(); }
+  void evict(Eviction how) override {
+    pages_.shrink_to(how == Eviction::kAll ? 0 : pages_.bytes() / 2);
+  }
+
+  PageCache& pages_;
+  std::uint64_t weighed_ = 0;
 };
 
 }  // namespace coney

@@ -538,11 +538,13 @@ std::vector<StreamCore::Dropped> StreamCore::trim(const StreamLimits& limits, st
                                                   QueuePosition keeps_from,
                                                   QueuePosition aged_end) {
   std::vector<Dropped> dropped;
-  while (chunks_.size() > (tail_.empty() ? 1u : 0u)) {
+  while (!chunks_.empty()) {
+    const bool is_newest = chunks_.size() == 1 && tail_.empty();
     const Chunk& first = chunks_.front();
     if (first.positions.last >= committed_) break;
-    const bool too_many = limits.most_bytes && bytes() > *limits.most_bytes;
+    const bool too_many = !is_newest && limits.most_bytes && bytes() > *limits.most_bytes;
     const bool is_gone = first.count == 0;
+    if (is_gone && is_newest) break;
     if (!too_many && limits.max_age && !is_gone && !first.times && !ask(0)) break;
     const bool too_old =
         limits.max_age && first.times &&

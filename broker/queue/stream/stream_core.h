@@ -176,6 +176,10 @@ class StreamCore {
   void grant(const ConsumerKey& key, const LinkGrant& grant, QueuePosition confirmed_end);
   void use_grants();
   void answer_questions();
+  bool has_questions() const {
+    return std::ranges::any_of(consumers_,
+                               [](const auto& each) { return each.second.link.is_asked(); });
+  }
   // The consumers whose filters were interrupted go on, in turns.
   void scan();
 
@@ -195,7 +199,7 @@ class StreamCore {
   void page_lost(ChunkNumber number);     // it cannot be had: its messages are gone
 
   // ---- retention ----
-  // Takes chunks away that are too many or too old. The newest one stays when the tail is empty.
+  // Takes chunks away that are too many or too old. The newest messages leave only by their age.
   // Asks for the first page when it has to know its age. Call page_lost() for each of them: a
   // consumer may wait for it. No message from `keeps_from` on counts as too old. The other messages
   // in front of `aged_end` do, whatever their times say.

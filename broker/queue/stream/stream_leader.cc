@@ -25,6 +25,11 @@ void StreamLeader::taken(QueuePosition /*position*/) {
   stream_.publisher().taken();
 }
 
+bool StreamLeader::is_idle() {
+  return !stream_.groups().has_changes() && !stream_.importer().is_busy() &&
+         !stream_.core().has_questions();
+}
+
 // The proxies subscribe their consumers again at the next leader.
 void StreamLeader::resign() {
   for (const ConsumerKey& key : stream_.core().consumers()) stream_.end_subscription(key);

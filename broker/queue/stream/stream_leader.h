@@ -17,6 +17,7 @@ class StreamLeader final : public LeaderQueue {
 
   Judgement judge(const PublishRequest& publish) override;
   void taken(QueuePosition position) override;
+  bool is_idle() override;
   void attach(const ProxyId& proxy, const AttachRequest& request) override;
   void detach(const ProxyId& proxy) override;
   void settle(const ProxyId&, const SettleRequest&) override {}

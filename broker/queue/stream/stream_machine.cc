@@ -62,6 +62,7 @@ QueuePosition StreamMachine::end(QueueLevel /*level*/) {
 
 void StreamMachine::lead() {
   stream_.trimmer().lead();
+  stream_.warm();
 }
 
 // Committed messages may be read at any time, but only a leader with its lease knows all of them.
@@ -71,6 +72,7 @@ void StreamMachine::serve(bool may) {
 
 void StreamMachine::follow() {
   stream_.leader().resign();
+  stream_.warm();
 }
 
 // ---- copying to replicas that are far behind ----

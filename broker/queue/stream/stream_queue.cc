@@ -11,6 +11,7 @@ StreamQueue::StreamQueue(QueueHost& host, QueueJournal& journal, PageCache& page
                          std::shared_ptr<const QueueRecord> record, QueueSettingsPtr settings,
                          StoredQueueId stored_id, ReplicaPlacement place)
     : Queue(host, journal, id, std::move(record), stored_id),
+      CacheUser(journal.cache(), CacheKind::kStreams),
       core_(*this),
       runs_(host, pages, id, record_),
       initial_offset_(static_cast<QueuePosition>(settings->initial_offset)) {
@@ -21,14 +22,12 @@ StreamQueue::StreamQueue(QueueHost& host, QueueJournal& journal, PageCache& page
                                                replica_.get());
   }
   trimmer_.set_limits(*settings);
-  trimmer_.arm_timer();
 }
 
 void StreamQueue::change_settings(QueueSettingsPtr settings) {
   trimmer_.set_limits(*settings);
   if (!serves()) return;
   trimmer_.trim();
-  trimmer_.arm_timer();
 }
 
 // ---- messages ----
@@ -206,6 +205,18 @@ void StreamQueue::measure(QueueGauges& gauges) {
   gauges.first_offset = core_.begin();
   gauges.next_offset = core_.committed();
   gauges.memory = sizeof *this + core_.tail_bytes();
+}
+
+std::uint64_t StreamQueue::weigh() {
+  stored_.set(replica_ && !replica_->leads() ? 0 : core_.bytes());
+  return core_.tail_bytes() +
+         core_.tail().messages.size() * (sizeof(StreamMessage) + sizeof(Message));
+}
+
+void StreamQueue::evict(Eviction /*how*/) {
+  if (!storage_ || core_.tail_bytes() <= journal_.least_eviction()) return;
+  storage_->seal_committed();
+  touched();
 }
 
 void StreamQueue::retire() {

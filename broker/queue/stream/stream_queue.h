@@ -10,6 +10,7 @@
 #include <functional>
 #include <memory>
 
+#include "broker/model/stats/vhost_meter.h"
 #include "broker/queue/interfaces/lifetime.h"
 #include "broker/queue/replicated/replica_queue.h"
 #include "broker/queue/stream/consumer_groups.h"
@@ -26,7 +27,7 @@
 
 namespace coney {
 
-class StreamQueue final : public Queue, public StoredQueue, private StreamSink {
+class StreamQueue final : public Queue, public StoredQueue, public CacheUser, private StreamSink {
  public:
   // `stored_id` 0: there is no disk, everything stays in memory.
   // `pages`: of all streams of the shard.
@@ -49,7 +50,7 @@ class StreamQueue final : public Queue, public StoredQueue, private StreamSink {
   void browse(const BrowseCall& call, BrowseThen then) override;
   void on_time() override;
   void retire() override;
-  void compact() override {}
+  void compact() override { offer_rest(); }
 
   void visit_tenants(const std::function<void(DiskTenant&)>& visit) override;
   void transaction_ended(TxId id) override;
@@ -93,6 +94,8 @@ class StreamQueue final : public Queue, public StoredQueue, private StreamSink {
                const MessageRef& message) override;
   StreamPagePtr page(ChunkNumber number) override;
   void measure(QueueGauges& gauges) override;
+  std::uint64_t weigh() override;
+  void evict(Eviction how) override;
   void read_ahead(ChunkNumber number) override;
   void notify(const ConsumerKey& key, const LinkNotice& notice) override;
   bool may_answer() override { return !replica_ || replica_->serves(); }
@@ -156,6 +159,7 @@ class StreamQueue final : public Queue, public StoredQueue, private StreamSink {
   LateOffsets late_offsets_;
   std::uint64_t groups_paused_until_ = 0;  // By QueueHost::uptime().
   std::size_t readers_ = 0;                // The subscriptions of StreamReaders.
+  StoredShare stored_{host_.meter_of(record_->vhost)};
   Lifetime lifetime_;
 };
 

@@ -68,6 +68,10 @@ class StreamStorage final : public DiskTenant {
   QueuePosition confirmed_end() const { return std::max(durable_, written_); }
   // Makes chunks of what is committed and fills one.
   void seal_full();
+  void seal_committed() {
+    while (seal(core_.committed())) {
+    }
+  }
   void dropped(const StreamCore::Dropped& dropped);
   void restore(RecoveredQueue& recovered);
   void deleted();

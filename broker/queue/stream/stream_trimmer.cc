@@ -33,6 +33,8 @@ void StreamTrimmer::set_limits(const QueueSettings& settings) {
 
 void StreamTrimmer::trim() {
   stream_.touched();
+  stream_.warm();
+  arm_timer();
   if (!stream_.storage() || !has_retention()) return;
   // The deletions must not become part of a client's transaction.
   if (stream_.journal().open_transaction() != TxId{}) return;
@@ -66,13 +68,22 @@ void StreamTrimmer::note_age() {
     age_marks_.push_back({now, stream_.core().committed()});
 }
 
+// Only whole chunks are deleted, and the tail of a slow stream would take years to fill one.
+void StreamTrimmer::seal_old_tail() {
+  const StreamPage& tail = stream_.core().tail();
+  if (!limits_.max_age || !stream_.storage() || tail.empty()) return;
+  if (tail.first() < aged_end_ ||
+      tail.messages.front().time + *limits_.max_age / 4 < stream_.host().wall_time())
+    stream_.storage()->seal_committed();
+}
+
 void StreamTrimmer::forget_ages() {
   age_marks_.clear();
   aged_end_ = 0;
 }
 
 void StreamTrimmer::arm_timer() {
-  if (!limits_.max_age || !stream_.storage()) return;
+  if (!limits_.max_age || !stream_.storage() || stream_.core().count() == 0) return;
   const std::uint64_t at =
       stream_.host().uptime() + std::clamp(*limits_.max_age / 10, kShortestWait, kLongestWait);
   if (at >= wakes_at_) return;
@@ -91,7 +102,10 @@ void StreamTrimmer::on_time() {
   if (stream_.host().uptime() < wakes_at_) return;
   wakes_at_ = UINT64_MAX;
   note_age();
-  if (stream_.serves()) trim();
+  if (stream_.serves()) {
+    seal_old_tail();
+    trim();
+  }
   arm_timer();
 }
 

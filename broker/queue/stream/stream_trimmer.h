@@ -32,6 +32,7 @@ class StreamTrimmer {
  private:
   void log_retention();
   void note_age();
+  void seal_old_tail();
 
   StreamQueue& stream_;
   StreamLimits limits_;

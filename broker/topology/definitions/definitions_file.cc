@@ -7,6 +7,7 @@
 
 #include "broker/config/text_encoding.h"
 #include "broker/model/policy/policy_target.h"
+#include "broker/model/stats/vhost_meter.h"
 #include "broker/topology/definitions/first_permissions.h"
 #include "broker/topology/definitions/json_object_reader.h"
 
@@ -81,6 +82,13 @@ class DefinitionsReader {
   void read_vhost_limits(const JsonObjectReader& limits, VhostRecord& vhost) {
     if (auto limit = limits.integer("max-connections")) vhost.max_connections = limit;
     if (auto limit = limits.integer("max-queues")) vhost.max_queues = limit;
+    for (const std::string_view name : {VhostQuota::kStoredBytes, VhostQuota::kPublishRate}) {
+      const auto limit = limits.integer(name);
+      if (!limit) continue;
+      file_.definitions.parameters.push_back(
+          {vhost.name, "vhost-limits", std::string(name),
+           "{\"" + std::string(name) + "\":" + std::to_string(*limit) + "}"});
+    }
   }
 
   void read_user(const JsonObjectReader& entry) {

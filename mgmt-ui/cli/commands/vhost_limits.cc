@@ -34,8 +34,10 @@ Outcome clear(Context& context) {
 
 std::optional<std::string> check_clear(const Arguments& arguments) {
   const auto limit = arguments.text("limit");
-  if (!limit || limit == "max-connections" || limit == "max-queues") return std::nullopt;
-  return "--limit must be max-connections or max-queues";
+  if (!limit || limit == "max-connections" || limit == "max-queues" ||
+      limit == "max-stored-bytes" || limit == "max-publish-rate")
+    return std::nullopt;
+  return "--limit must be max-connections, max-queues, max-stored-bytes or max-publish-rate";
 }
 
 Outcome list_all(Context& context) {
@@ -73,7 +75,7 @@ std::string announce_list(const Context& context) {
 
 constexpr Command kCommands[] = {
     {.name = "clear_vhost_limits",
-     .usage = "[--vhost <vhost>] [--limit max-connections|max-queues]",
+     .usage = "[--vhost <vhost>] [--limit <name>]",
      .help = "Clears the limits of a virtual host, or one of them",
      .run = clear,
      .announce = announce_clear,
@@ -87,7 +89,8 @@ constexpr Command kCommands[] = {
      .options = kListOptions},
     {.name = "set_vhost_limits",
      .usage = "[--vhost <vhost>] <definition>",
-     .help = "Sets limits of a virtual host: {\"max-connections\": 10, \"max-queues\": 10}",
+     .help = "Sets limits of a virtual host: {\"max-connections\": 10, \"max-queues\": 10, "
+             "\"max-stored-bytes\": 1000000000, \"max-publish-rate\": 100}",
      .min_arguments = 1,
      .max_arguments = 1,
      .run = set,

@@ -4,6 +4,7 @@
 
 #include <array>
 
+#include "broker/model/stats/vhost_meter.h"
 #include "mgmt-ui/features/findings/words.h"
 #include "mgmt-ui/views/health/alert_views.h"
 #include "mgmt-ui/views/health/client_views.h"
@@ -39,6 +40,7 @@ inline constexpr Kind kKinds[] = {{"node_down", Scope::kNamed},
                                   {"too_few_replicas", Scope::kCluster},
                                   {"replicas_down", Scope::kNamed},
                                   {"replicas_lagging", Scope::kNamed},
+                                  {"vhost_limit"},
                                   {"unroutable"},
                                   {"queue_down"},
                                   {"queue_paused"},
@@ -81,6 +83,7 @@ void check_certificates(const std::vector<ListenerView>& listeners, double now, 
 void check_replicas(const ReplicationView& replication, Findings& found);
 // `blocked` has the names of the blocked connections.
 void check_alarm(const AlarmView& alarm, const std::vector<std::string>& blocked, Findings& found);
+void check_vhost(const std::string& vhost, const VhostMeter& meter, Findings& found);
 void check_unroutable(const std::vector<UnroutableView>& rows, double now, Findings& found);
 void check_alert_targets(const std::vector<AlertTargetView>& targets, Findings& found);
 void check_login_backends(const std::vector<LoginBackendView>& backends, double now,

@@ -272,6 +272,10 @@ class Inspection : public std::enable_shared_from_this<Inspection> {
     check_backups(backups_, now, found);
     if (replication_) check_replicas(*replication_, found);
     check_unroutable(unroutable_, now, found);
+    for (const Vhost* vhost : call_.directory.vhosts()) {
+      const std::string& name = vhost->record->name;
+      if (call_.sees(name)) check_vhost(name, *call_.services.meter_of(name), found);
+    }
     check_certificates(listeners_, now, found);
     drop_passing_outages(found);
     add_down_queues(found);

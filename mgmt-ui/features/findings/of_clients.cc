@@ -77,6 +77,37 @@ void check_alarm(const AlarmView& alarm, const std::vector<std::string>& blocked
        .page = {"nodes", node}});
 }
 
+void check_vhost(const std::string& vhost, const VhostMeter& meter, Findings& found) {
+  constexpr double kNear = 0.85;
+  const auto add = [&](std::string_view limit, int weight, std::string_view state,
+                       std::string reason, std::string fix) {
+    found.push_back({"vhost_limit",
+                     vhost,
+                     std::string(limit),
+                     weight,
+                     fmt::format("The vhost {} {}", vhost, state),
+                     std::move(reason),
+                     std::move(fix),
+                     {"vhosts", vhost}});
+  };
+  const auto stored = static_cast<double>(meter.stored());
+  if (const auto most = static_cast<double>(meter.quota().stored_bytes);
+      most >= 0 && stored >= kNear * most) {
+    add(VhostQuota::kStoredBytes, stored >= most ? 700 : 400,
+        stored >= most ? "is full, and its publishers are blocked" : "is nearly full",
+        fmt::format("It stores {}; the limit is {}.", bytes(stored), bytes(most)),
+        "Let consumers drain its queues, shorten the retention of its streams, or raise "
+        "max-stored-bytes.");
+  }
+  if (const auto most = static_cast<double>(meter.quota().publish_rate);
+      most > 0 && meter.rate() >= kNear * most) {
+    add(VhostQuota::kPublishRate, 300, "is at or near its rate of publishing",
+        fmt::format("Its clients publish {}, and are slowed beyond {}.", rate(meter.rate()),
+                    rate(most)),
+        "Publish less, or raise max-publish-rate.");
+  }
+}
+
 void check_unroutable(const std::vector<UnroutableView>& rows, double now, Findings& found) {
   std::map<std::pair<std::string, std::string>, std::vector<UnroutableView>> exchanges;
   for (const UnroutableView& one : rows) exchanges[{one.vhost, one.exchange}].push_back(one);

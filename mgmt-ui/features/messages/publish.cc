@@ -115,6 +115,14 @@ Reply send(Call& call, const Vhost& vhost, const Exchange& exchange, const Publi
   std::vector<std::string_view> keys{wanted.routing_key};
   CallRequester requester(call);
   if (auto error = check_message(requester, *exchange.record, list, keys)) return refused(*error);
+  const auto meter = call.services.meter_of(vhost.record->name);
+  const auto now = std::chrono::steady_clock::now();
+  if (meter->is_full() || meter->is_over_rate(now)) {
+    const std::string limit(meter->is_full() ? VhostQuota::kStoredBytes : VhostQuota::kPublishRate);
+    return error_answer(429, "too_many_requests",
+                        boost::json::string("the vhost has reached its limit " + limit));
+  }
+  meter->publish(1, now);
   std::vector<QueueId> queues;
   call.services.route(vhost, exchange,
                       {.keys = keys, .headers = list.headers.value_or(""), .properties = &list},

@@ -6,6 +6,7 @@
 namespace coney::management {
 
 void add_alarms(RouteTable& table);
+void add_vhost_use(RouteTable& table);
 void add_coney_node(RouteTable& table);
 void add_config(RouteTable& table);
 void add_consumer_cancel(RouteTable& table);
@@ -25,6 +26,7 @@ void add_without_effect(RouteTable& table);
 
 inline void add_routes_of_operations(RouteTable& table) {
   add_alarms(table);
+  add_vhost_use(table);
   add_coney_node(table);
   add_config(table);
   add_consumer_cancel(table);

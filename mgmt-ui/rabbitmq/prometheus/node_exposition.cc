@@ -8,6 +8,7 @@
 #include "broker/topology/cluster_name.h"
 #include "mgmt-ui/rabbitmq/prometheus/protocol_exposition.h"
 #include "mgmt-ui/rabbitmq/prometheus/scope.h"
+#include "mgmt-ui/views/stats/memory_parts.h"
 #include "mgmt-ui/views/stats/statistics.h"
 
 namespace coney::management {
@@ -117,9 +118,28 @@ void write_latency(Exposition& out, std::string_view name, std::string_view help
   out.line("_sum", std::array{kProtocol}, number(histogram.microseconds) / kMicrosecondsPerSecond);
 }
 
+void write_vhost_use(Exposition& out, const Call& call) {
+  const auto write = [&](std::string_view name, std::string_view help, auto value_of) {
+    out.family(name, Type::kGauge, help);
+    for (const Vhost* vhost : call.directory.vhosts()) {
+      const auto value = value_of(*call.services.meter_of(vhost->record->name));
+      out.sample({{"vhost", vhost->record->name}}, static_cast<double>(value));
+    }
+  };
+  write("coney_vhost_stored_bytes", "Bytes that the vhost stores in the cluster",
+        [](const VhostMeter& meter) { return meter.stored(); });
+  write("coney_vhost_max_stored_bytes", "The limit max-stored-bytes; negative if there is none",
+        [](const VhostMeter& meter) { return meter.quota().stored_bytes; });
+  write("coney_vhost_publish_rate", "Messages per second that the vhost takes in the cluster",
+        [](const VhostMeter& meter) { return meter.rate(); });
+  write("coney_vhost_max_publish_rate", "The limit max-publish-rate; negative if there is none",
+        [](const VhostMeter& meter) { return meter.quota().publish_rate; });
+}
+
 }  // namespace
 
 void write_global(Exposition& out, const Call& call) {
+  write_vhost_use(out, call);
   write_by_protocol(out, call);
   write_dead_letters(out, call);
   const ShardCounters& counters = scraped(call).shard_totals();
@@ -160,23 +180,14 @@ void write_alarms(Exposition& out, const Call& call) {
 }
 
 void write_memory(Exposition& out, const Call& call) {
-  std::uint64_t queues = 0, quorum = 0, streams = 0, messages = 0;
-  call.services.statistics().own().for_each_queue([&](const QueueStats& queue) {
-    const std::uint64_t own =
-        queue.gauges.memory - std::min(queue.gauges.memory, queue.gauges.message_bytes_ram);
-    messages += queue.gauges.message_bytes_ram;
-    std::uint64_t& sum = queue.record->type == "quorum"   ? quorum
-                         : queue.record->type == "stream" ? streams
-                                                          : queues;
-    sum += own;
-  });
-  const std::uint64_t management = tables(call).budget().used();
-  const std::uint64_t used = call.services.statistics().node().last().resources.memory_used;
-  const std::uint64_t known = queues + quorum + streams + messages + management;
+  const MemoryParts known = memory_parts_of(call.services.statistics());
   const std::pair<std::string_view, std::uint64_t> parts[] = {
-      {"classic_queue_erlang_process", queues}, {"quorum_queue_erlang_process", quorum},
-      {"stream_erlang_process", streams},       {"binary_heap", messages},
-      {"management_stats_db", management},      {"other_system", used - std::min(used, known)}};
+      {"classic_queue_erlang_process", known.classic_queues},
+      {"quorum_queue_erlang_process", known.quorum_queues},
+      {"stream_erlang_process", known.streams},
+      {"binary_heap", known.messages + known.retained},
+      {"management_stats_db", known.statistics},
+      {"other_system", known.other}};
   for (const auto& [name, bytes] : parts) {
     write_one(out, "rabbitmq_memory_" + std::string(name) + "_bytes", Type::kGauge,
               "Memory of this part in bytes", number(bytes));

@@ -14,6 +14,7 @@
 #include "mgmt-ui/rabbitmq/resources/resources.h"
 #include "mgmt-ui/rabbitmq/resources/surveyed.h"
 #include "mgmt-ui/views/health/node_views.h"
+#include "mgmt-ui/views/stats/memory_parts.h"
 #include "mgmt-ui/views/stats/message_stats.h"
 #include "mgmt-ui/views/stats/statistics.h"
 
@@ -169,14 +170,7 @@ void put_node_statistics(const Call& call, json::object& to) {
 
 // What is known of it; the rest is other_system.
 json::object memory_parts(const Call& call) {
-  const StatsTables& tables = statistics(call).own();
-  const std::uint64_t used = statistics(call).node().last().resources.memory_used;
-  std::uint64_t queues = 0, messages = 0;
-  tables.for_each_queue([&](const QueueStats& queue) {
-    messages += queue.gauges.message_bytes_ram;
-    queues += queue.gauges.memory - std::min(queue.gauges.memory, queue.gauges.message_bytes_ram);
-  });
-  const std::uint64_t management = tables.budget().used();
+  const MemoryParts known = memory_parts_of(statistics(call));
   json::object parts;
   for (std::string_view name : {"connection_readers",
                                 "connection_writers",
@@ -203,11 +197,13 @@ json::object memory_parts(const Call& call) {
                                 "atom"}) {
     parts[name] = 0;
   }
-  parts["queue_procs"] = queues;
-  parts["binary"] = messages;
-  parts["mgmt_db"] = management;
-  const std::uint64_t known = queues + messages + management;
-  parts["other_system"] = used - std::min(used, known);
+  parts["queue_procs"] = known.classic_queues;
+  parts["quorum_queue_procs"] = known.quorum_queues;
+  parts["stream_queue_procs"] = known.streams;
+  parts["binary"] = known.messages;
+  parts["plugins"] = known.retained;
+  parts["mgmt_db"] = known.statistics;
+  parts["other_system"] = known.other;
   parts["allocated_unused"] = 0;
   parts["reserved_unallocated"] = 0;
   return parts;

@@ -4,6 +4,7 @@
 #include "broker/topology/definitions/policy_json.h"
 #include "broker/topology/event_access.h"
 #include "broker/topology/parameter_component.h"
+#include "broker/topology/vhost_quota.h"
 #include "mgmt-ui/base/body/json_body.h"
 #include "mgmt-ui/http/listing/listing.h"
 #include "mgmt-ui/rabbitmq/resources/json_parts.h"
@@ -133,11 +134,24 @@ bool reads_closed_events(const Call& call, const amqp::Value& value) {
   return false;
 }
 
+// A tenant's policymaker must not lift the tenant's quota.
+std::optional<Answer> guard_quota(const Call& call, const json::value& value) {
+  if (call.caller.is_administrator()) return std::nullopt;
+  const json::object* limits = value.if_object();
+  const bool has_quota = (call.vhost() && !quota_limits_of(*call.vhost()).empty()) ||
+                         (limits && (limits->contains(VhostQuota::kStoredBytes) ||
+                                     limits->contains(VhostQuota::kPublishRate)));
+  const std::string& component = call.name("component");
+  if (component != kQuotaComponent && !(component == kLimits && has_quota)) return std::nullopt;
+  return not_authorised("Not administrator user");
+}
+
 Reply put_parameter(Call& call) {
   auto body = JsonBody::parse(call.request);
   if (!body) return body.error();
   const json::value& value = body->any("value");
   if (body->faults().any()) return bad_request(body->faults());
+  if (auto refusal = guard_quota(call, value)) return std::move(*refusal);
   ParameterRecord record{call.name("vhost"), call.name("component"), call.name("name"),
                          json::serialize(value)};
   if (const auto vhost = forbidden_vhost(call, record)) {
@@ -151,7 +165,11 @@ Reply put_parameter(Call& call) {
 }
 
 Reply delete_parameter(Call& call) {
-  if (!row_of_path(call)) return no_such_object();
+  const bool clears_quota = call.vhost() && call.name("component") == kLimits &&
+                            call.name("name") == kQuotaName &&
+                            !quota_limits_of(*call.vhost()).empty();
+  if (!row_of_path(call) && !clears_quota) return no_such_object();
+  if (auto refusal = guard_quota(call, {})) return std::move(*refusal);
   return carry_out(call,
                    DeleteParameter{call.name("vhost"), call.name("component"), call.name("name")},
                    [](const TopologyAnswer&) { return no_content(); });

@@ -1,6 +1,7 @@
 #include <boost/json.hpp>
 
 #include "broker/model/policy/policy_check.h"
+#include "broker/topology/vhost_quota.h"
 #include "mgmt-ui/base/body/json_body.h"
 #include "mgmt-ui/http/listing/listing.h"
 #include "mgmt-ui/rabbitmq/resources/json_parts.h"
@@ -13,9 +14,11 @@ namespace json = boost::json;
 
 namespace {
 
-void add_row(const VhostRecord& vhost, std::vector<json::object>& rows) {
-  json::object limits = limits_to_json(vhost);
-  if (!limits.empty()) rows.push_back({{"vhost", vhost.name}, {"value", std::move(limits)}});
+void add_row(const Vhost& vhost, std::vector<json::object>& rows) {
+  json::object limits = limits_to_json(*vhost.record);
+  for (const auto& [name, value] : quota_limits_of(vhost)) limits[name] = *value;
+  if (!limits.empty())
+    rows.push_back({{"vhost", vhost.record->name}, {"value", std::move(limits)}});
 }
 
 Reply list_vhost_limits(Call& call) {
@@ -23,7 +26,7 @@ Reply list_vhost_limits(Call& call) {
   for (const Vhost* vhost : call.directory.vhosts()) {
     if (!call.monitors(vhost->record->name)) continue;
     const std::size_t before = rows.size();
-    add_row(*vhost->record, rows);
+    add_row(*vhost, rows);
     // A vhost whose last limit was deleted stays in this list, though not in the list of its own.
     if (rows.size() == before && vhost->parameters.contains({"vhost-limits", "limits"})) {
       rows.push_back({{"vhost", vhost->record->name}, {"value", json::object()}});
@@ -36,7 +39,7 @@ Reply list_limits_of_vhost(Call& call) {
   const Vhost* vhost = call.vhost();
   if (!vhost) return no_such_object();
   std::vector<json::object> rows;
-  add_row(*vhost->record, rows);
+  add_row(*vhost, rows);
   return list(call.request, ReadyRows(std::move(rows), "vhost"));
 }
 

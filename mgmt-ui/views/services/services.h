@@ -19,6 +19,7 @@
 #include "broker/config/config.h"
 #include "broker/config/live_settings.h"
 #include "broker/config/loader/config_loader.h"
+#include "broker/model/stats/vhost_meter.h"
 #include "broker/queue/storage/storage_space.h"
 #include "broker/server/alarms.h"
 #include "broker/shard/mail.h"
@@ -88,6 +89,9 @@ class Services {
   virtual findings::StreamWatch* stream_watch() { return nullptr; }
   virtual MqttState* mqtt_state() { return nullptr; }
   virtual void audit(const AuditEvent&) const {}
+  virtual std::shared_ptr<VhostMeter> meter_of(const std::string& /*vhost*/) const {
+    return std::make_shared<VhostMeter>();
+  }
 
   // By default there is only the internal backend, for which nobody is suspended.
   virtual Logins& logins() const;

@@ -92,7 +92,9 @@ int Node::main() {
   if (!loaded.ok()) os::scheduler().stop("the configuration: " + loaded.errors.front().message);
   StorageOptions storage = storage_;
   storage.boot_id = fmt::format("{} {}", name_, machine_.booted_at().count());
-  const std::optional<std::string> failure = management::run_node(loaded, storage);
+  ResourceProbe probe = system_resources();
+  probe.used_memory = [] { return os::this_process().memory; };
+  const std::optional<std::string> failure = management::run_node(loaded, storage, probe);
   if (failure) read_log(*failure);
   return failure ? 1 : 0;
 }

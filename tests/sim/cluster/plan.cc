@@ -184,6 +184,9 @@ Plan::Plan(std::uint64_t seed, std::string_view shortages, bool with_streams, bo
   system_seed = dice.next();
   setup_seed = dice.next();
   audit_seed = dice.next();
+  Dice of_memory(~setup_seed);
+  if (of_memory.one_in(2))
+    storage.most_cached = pick<std::int64_t>(of_memory, {0, 16 << 10, 256 << 10});
   if (!shortages.empty()) {
     shortage = &shortage_of(shortages, seed);
     nodes = 3;
@@ -210,6 +213,8 @@ Plan::Plan(std::uint64_t seed, std::string_view shortages, bool with_streams, bo
   add_steps(*this, dice, definition_activities(), pick(dice, {0U, 0U, 1U, 4U}), excluded);
   if (!dice.one_in(3)) draw_together(steps, dice);
   configuration = draw_configuration(dice);
+  if (!is_calm && of_memory.one_in(4))
+    configuration += "vm_memory_high_watermark.absolute = 16MiB\n";
   add_steps(*this, dice, backup_activities(), pick(dice, {0U, 0U, 1U}), excluded);
   if (dice.one_in(4)) {
     add_steps(*this, dice, login_activities(), pick(dice, {1U, 4U}), excluded);

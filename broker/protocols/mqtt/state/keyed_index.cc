@@ -93,15 +93,23 @@ std::optional<KeyedIndex::Replaced> KeyedIndex::apply(QueuePosition position,
     if (topics_) topics_->add(at->first, position);
     ++count_;
     bytes_ += entry.size;
-    // Fetching a small message reads its whole chunk, so large ones must leave room for it.
-    constexpr std::uint32_t kLarge = 16 << 10;
-    if (cached_ + entry.size <= (entry.size < kLarge ? cache_bytes_ : cache_bytes_ / 4))
-      entry.message = message;
+    if (!admits_ || position == kNotLogged || admits_(entry.size)) entry.message = message;
     cached_ += entry.message ? entry.size : 0;
   }
   known = std::move(entry);
   if (known.is_tombstone && position == kNotLogged) entries_.erase(at);
   return replaced;
+}
+
+void KeyedIndex::uncache(std::size_t most) {
+  auto at = entries_.lower_bound(next_uncached_);
+  for (; at != entries_.end() && most != 0; ++at, --most) {
+    Entry& entry = at->second;
+    if (!entry.message || entry.position == kNotLogged) continue;
+    cached_ -= entry.size;
+    entry.message.reset();
+  }
+  next_uncached_ = at == entries_.end() ? "" : at->first;
 }
 
 void KeyedIndex::uncount(const Entry& entry) {

@@ -58,11 +58,16 @@ class KeyedIndex {
   };
   using Entries = std::map<std::string, Entry, std::less<>>;
 
-  // Keeps the messages of the winners in memory, up to this many bytes.
-  explicit KeyedIndex(std::uint64_t cache_bytes, bool has_topics = false)
-      : cache_bytes_(cache_bytes),
+  // Keeps the message of a winner in memory if `admits` has room for so many bytes, or is empty.
+  using Admits = std::function<bool(std::uint64_t)>;
+  explicit KeyedIndex(Admits admits = {}, bool has_topics = false)
+      : admits_(std::move(admits)),
         topics_(has_topics ? std::make_unique<TopicLookup>() : nullptr) {}
-  KeyedIndex empty_copy() const { return KeyedIndex(cache_bytes_, topics_ != nullptr); }
+  KeyedIndex empty_copy() const { return KeyedIndex(admits_, topics_ != nullptr); }
+
+  std::uint64_t cached_bytes() const { return cached_; }
+  // Drops the messages of the next entries from memory, so many at most.
+  void uncache(std::size_t most);
 
   // Has the keys with a value. REQUIRES: the keys are topics.
   const TopicLookup& topics() const { return *topics_; }
@@ -110,7 +115,8 @@ class KeyedIndex {
   void put_last(const Entry& tombstone);
   void uncount(const Entry& entry);
 
-  std::uint64_t cache_bytes_;
+  Admits admits_;
+  std::string next_uncached_;
   std::unique_ptr<TopicLookup> topics_;
   Entries entries_;
   Fifo<Garbage> garbage_;

@@ -43,6 +43,7 @@ class KeyedLog : public std::enable_shared_from_this<KeyedLog> {
            Observer observer = {});
 
   const KeyedIndex& index() const { return index_; }
+  void uncache(std::size_t most) { index_.uncache(most); }
   // The vhost was deleted, even if its name is in use again. The log then stores nothing more.
   bool has_lost_vhost() const;
   // Grows with each mark that this node reads, and whenever it may have missed one.

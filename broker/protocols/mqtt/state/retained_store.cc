@@ -6,19 +6,22 @@
 #include "broker/client/submit.h"
 #include "broker/model/message/stored_message.h"
 #include "broker/protocols/mqtt/state/mqtt_queues.h"
+#include "broker/queue/storage/shard_storage.h"
 
 namespace coney {
-namespace {
-
-constexpr std::uint64_t kRetainedCacheBytes = std::uint64_t{64} << 20;
-
-}  // namespace
 
 RetainedStore::RetainedStore(Shard& shard, const std::string& vhost)
-    : shard_(shard),
+    : CacheUser(shard.storage().cache(), CacheKind::kRetained),
+      shard_(shard),
       vhost_(vhost),
-      log_(std::make_shared<KeyedLog>(shard, vhost, kMqttRetainedQueue,
-                                      KeyedIndex(kRetainedCacheBytes, true))) {}
+      log_(std::make_shared<KeyedLog>(
+          shard, vhost, kMqttRetainedQueue,
+          KeyedIndex(std::bind_front(&ShardCache::admits, &shard.storage().cache()), true))) {}
+
+void RetainedStore::evict(Eviction /*how*/) {
+  constexpr std::size_t kMostAtOnce = 50'000;
+  log_->uncache(kMostAtOnce);
+}
 
 // ---- the answers to publishers ----
 
@@ -126,6 +129,7 @@ void RetainedStore::tick(bool expects_late_writes) {
   constexpr std::uint64_t kBetweenWarnings = 10'000;  // Milliseconds.
   log_->keep_garbage(expects_late_writes);
   log_->tick();
+  weighed_ == log_->index().cached_bytes() ? offer_rest() : warm();
   make_room();
   answer_puts();
   answer_followers();

@@ -20,10 +20,11 @@
 
 #include "broker/protocols/mqtt/state/keyed_log.h"
 #include "broker/protocols/mqtt/state/retained_reader.h"
+#include "broker/queue/interfaces/shard_cache.h"
 
 namespace coney {
 
-class RetainedStore : public std::enable_shared_from_this<RetainedStore> {
+class RetainedStore : public std::enable_shared_from_this<RetainedStore>, public CacheUser {
  public:
   RetainedStore(Shard& shard, const std::string& vhost);
 
@@ -45,7 +46,10 @@ class RetainedStore : public std::enable_shared_from_this<RetainedStore> {
   bool is_full() const { return log_->is_full(); }
   std::shared_ptr<const std::atomic<bool>> fullness() const { return log_->fullness(); }
 
-  RetainedReader& reader() { return reader_; }
+  RetainedReader& reader() {
+    warm();
+    return reader_;
+  }
   // See KeyedLog::keep_garbage().
   void tick(bool expects_late_writes);
   std::uint64_t count() const { return log_->index().count(); }
@@ -69,6 +73,8 @@ class RetainedStore : public std::enable_shared_from_this<RetainedStore> {
   void update_catalog();
   bool has_room(const std::string& topic, std::uint64_t size) const;
   void make_room();
+  std::uint64_t weigh() override { return weighed_ = log_->index().cached_bytes(); }
+  void evict(Eviction how) override;
 
   Shard& shard_;
   const std::string vhost_;
@@ -77,6 +83,7 @@ class RetainedStore : public std::enable_shared_from_this<RetainedStore> {
   std::optional<std::string> sweeps_from_;  // See make_room().
   Fifo<Put> puts_;
   Fifo<Follower> followers_;
+  std::uint64_t weighed_ = 0;
   std::uint64_t answered_puts_ = 0;
   std::uint64_t heeded_marks_ = 0;  // The catalog has the bindings that precede so many marks.
   bool updates_catalog_ = false;

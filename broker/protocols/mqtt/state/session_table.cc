@@ -16,7 +16,7 @@ SessionTable::SessionTable(Shard& its_shard, const std::string& its_vhost,
                            KeyedLog::Observer observer)
     : shard(its_shard),
       vhost(its_vhost),
-      log(std::make_shared<KeyedLog>(shard, vhost, kMqttSessionsQueue, KeyedIndex(UINT64_MAX),
+      log(std::make_shared<KeyedLog>(shard, vhost, kMqttSessionsQueue, KeyedIndex(),
                                      std::move(observer))),
       nodes(shard),
       shares(shard, vhost) {}

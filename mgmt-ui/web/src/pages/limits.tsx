@@ -7,14 +7,14 @@ import { useLive } from '../api/live';
 import { link } from '../route/route';
 import { ConfirmButton, DialogButton } from '../ui/dialog';
 import { ActionForm, ChoiceField, TextField } from '../ui/form';
-import { Failure, Heading, Panel } from '../ui/status';
+import { Badge, Failure, Heading, Panel } from '../ui/status';
 import { RowTable } from '../ui/table';
-import { count } from '../ui/value';
+import { bytes, count } from '../ui/value';
 
 type Kind = 'vhost' | 'user';
 
 const kNames: Record<Kind, [string, string][]> = {
-  vhost: [['max-connections', 'connections'], ['max-queues', 'queues']],
+  vhost: [['max-connections', 'connections'], ['max-queues', 'queues'], ['max-stored-bytes', 'stored bytes'], ['max-publish-rate', 'published messages per second']],
   user: [['max-connections', 'connections'], ['max-channels', 'channels']],
 };
 
@@ -23,6 +23,8 @@ interface Holder {
   user?: string;
   value: Record<string, number>;
 }
+
+const shown = (limit: string, value: number) => (limit === 'max-stored-bytes' && value >= 0 ? bytes(value) : count(value));
 
 function limitPath(kind: Kind, name: string, limit: string): string {
   return `/${kind}-limits` + path(name, limit);
@@ -90,6 +92,34 @@ function Clear(props: { kind: Kind; name: string; limit: string }) {
   );
 }
 
+interface Use {
+  vhost: string;
+  stored_bytes: number;
+  max_stored_bytes: number;
+  publish_rate: number;
+  max_publish_rate: number;
+}
+
+// Without `vhost`, it shows all.
+function UseTable(props: { vhost?: string }) {
+  const rows = useLive<Use[]>('/coney/vhost-use').data?.filter((one) => one.vhost === (props.vhost ?? one.vhost));
+  const beside = (show: (value: number) => string, used: number, limit: number) => show(used) + (limit < 0 ? '' : ` of ${show(limit)}`);
+  return (
+    <RowTable
+      label="Use"
+      rows={rows}
+      rowKey={(one) => one.vhost}
+      empty="No virtual hosts."
+      columns={[
+        { id: 'name', label: 'Virtual host', key: (one) => one.vhost, cell: (one) => <a href={link(['vhosts', one.vhost])}>{one.vhost}</a> },
+        { id: 'stored', label: 'Stored', key: (one) => one.stored_bytes, number: true, cell: (one) => beside(bytes, one.stored_bytes, one.max_stored_bytes) },
+        { id: 'rate', label: 'Published per second', key: (one) => one.publish_rate, number: true, cell: (one) => beside(count, Math.round(one.publish_rate), one.max_publish_rate) },
+        { id: 'state', label: 'Publishers', cell: (one) => (one.max_stored_bytes >= 0 && one.stored_bytes >= one.max_stored_bytes ? <Badge tone="bad">blocked</Badge> : 'admitted') },
+      ]}
+    />
+  );
+}
+
 // Of one vhost or one user.
 export function LimitsPanel(props: { kind: Kind; name: string }) {
   const live = useLive<Holder[]>(`/${props.kind}-limits` + path(props.name));
@@ -103,10 +133,11 @@ export function LimitsPanel(props: { kind: Kind; name: string }) {
         empty="No limits."
         columns={[
           { id: 'limit', label: 'Limit', cell: ([limit]) => limit },
-          { id: 'value', label: 'Value', number: true, cell: ([, value]) => count(value) },
+          { id: 'value', label: 'Value', number: true, cell: ([limit, value]) => shown(limit, value) },
           { id: 'actions', label: '', cell: ([limit]) => <Clear kind={props.kind} name={props.name} limit={limit} /> },
         ]}
       />
+      {props.kind === 'vhost' && <UseTable vhost={props.name} />}
     </Panel>
   );
 }
@@ -126,7 +157,7 @@ function All(props: { kind: Kind }) {
         columns={[
           { id: 'name', label: 'Name', key: (one) => one.name, cell: (one) => <a href={link([`${props.kind}s`, one.name])}>{one.name}</a> },
           { id: 'limit', label: 'Limit', key: (one) => one.limit, cell: (one) => one.limit },
-          { id: 'value', label: 'Value', key: (one) => one.value, number: true, cell: (one) => count(one.value) },
+          { id: 'value', label: 'Value', key: (one) => one.value, number: true, cell: (one) => shown(one.limit, one.value) },
           { id: 'actions', label: '', cell: (one) => <Clear kind={props.kind} name={one.name} limit={one.limit} /> },
         ]}
       />
@@ -140,6 +171,9 @@ export function Limits() {
       <Heading title="Limits" />
       <All kind="vhost" />
       <All kind="user" />
+      <Panel title="Use">
+        <UseTable />
+      </Panel>
     </>
   );
 }

@@ -137,7 +137,8 @@ const kMemoryParts: Record<string, string> = {
   queue_procs: 'queues',
   quorum_queue_procs: 'quorum queues',
   stream_queue_procs: 'streams',
-  binary: 'messages and buffers',
+  binary: 'messages, at most',
+  plugins: 'retained messages',
   mgmt_db: 'statistics',
   metadata_store: 'definitions',
   connection_readers: 'connections',
@@ -151,6 +152,7 @@ function Memory(props: { name: string }) {
   return (
     <Panel title="Memory breakdown">
       <Facts facts={parts.sort(([, one], [, other]) => other - one).map(([name, value]) => [kMemoryParts[name] ?? name.replaceAll('_', ' '), bytes(value)])} />
+      <p>A message that several queues share counts for each. Everything else includes the definitions, connections, buffers and the program.</p>
     </Panel>
   );
 }

@@ -130,7 +130,7 @@ class World final : public QueueSink {
     if (dice < 80) return get();
     if (dice < 86) return settle(below(4) == 0);
     if (dice < 88) {
-      pages_.page_out(below(20'000));
+      below(4) == 0 ? evict() : pages_.page_out(below(20'000));
     } else if (dice < 92) {
       disk_.write_one(pages_, below(8) == 0);
     } else if (dice < 96) {
@@ -154,7 +154,14 @@ class World final : public QueueSink {
     changed();
   }
 
+  void evict() {
+    const auto may_write = [this] { return below(10) != 0; };
+    pages_.evict_fresh(below(2) == 0, 0, may_write);
+    pages_.evict_delivered(!pages_.rests(), 0, may_write);
+  }
+
   void get() {
+    pages_.wake();
     const bool no_ack = below(2) == 0;
     const auto got = core_.get(no_ack);
     if (!got) {
@@ -214,9 +221,9 @@ class World final : public QueueSink {
 
   void changed() {
     take_departures();
-    while (lane_.is_paged()) {
+    while (lane_.is_paged() || lane_.hollow_count() != 0) {
       pages_.read_ahead();
-      if (lane_.departures().empty()) break;
+      if (!pages_.fill_next(true) && lane_.departures().empty()) break;
       take_departures();
     }
     EXPECT_EQ(core_.ready_count(), ready_.size());
@@ -260,6 +267,7 @@ class World final : public QueueSink {
     EXPECT_EQ(disk_.messages_lost(), 0u);
     EXPECT_EQ(core_.ready_bytes(), 0u);
     EXPECT_EQ(lane_.resident_bytes(), 0u);
+    EXPECT_EQ(lane_.hollow_bytes(), 0u);
   }
 
   struct Expected {

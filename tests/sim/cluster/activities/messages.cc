@@ -186,8 +186,17 @@ void raise_alarm(World& world, Dice& dice) {
   const std::string path = fmt::format("/api/coney/alarms/{}", pick(dice, {"memory", "disk"}));
   node.request("PUT", path, json::object());
   sleep(os::draw(dice, 0s, world.plan.longest_fault));
-  becomes_true(
-      200s, [&] { return bool(node.request("DELETE", path)); }, 2s);
+  becomes_true(200s, [&] { return bool(node.request("DELETE", path)); }, 2s);
+}
+
+void limit_vhost(World& world, Dice& dice) {
+  const Disturbance disturbance(world);
+  const std::string path =
+      fmt::format("/api/vhost-limits/%2F/{}", pick(dice, {"max-stored-bytes", "max-publish-rate"}));
+  const Node& node = world.any_node(dice);
+  node.request("PUT", path, json::object{{"value", pick(dice, {20, 200, 20'000})}});
+  sleep(os::draw(dice, 0s, world.plan.longest_fault));
+  becomes_true(200s, [&] { return bool(world.any_node(dice).request("DELETE", path)); }, 2s);
 }
 
 constexpr Activity kWorkOnMessages[] = {
@@ -200,6 +209,7 @@ constexpr Activity kWorkOnMessages[] = {
     {"look around", 2, 0, look_around},
     {"disconnect clients", 1, 0, disconnect_clients},
     {"raise an alarm", 1, 0, raise_alarm},
+    {"limit the vhost", 1, 0, limit_vhost},
 };
 
 }  // namespace

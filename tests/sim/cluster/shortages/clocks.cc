@@ -140,9 +140,9 @@ void clock_and_retention(World& world, Dice& dice) {
     publish_segments(world, other, stream, 3);
   }
   publish_segments(world, other, stream, 3);
-  expect_ready(leader, stream, 1, 10s);
+  expect_ready(leader, stream, 0, 10s);
   pass_lead_to(world, follower, stream.name);
-  expect_ready(follower, stream, 1, 2s);
+  expect_ready(follower, stream, 0, 2s);
   hide_from_audit(leader, stream);
 }
 

@@ -48,7 +48,7 @@ std::multiset<std::string> search_in_steps(const KeyedIndex& index, const std::s
 
 TEST(MqttTopicProperty, TheSearchForRetainedMessagesFindsEachMatchOnce) {
   mqtt::test::RandomNames names;
-  KeyedIndex index(1000, true);
+  KeyedIndex index([left = 20](std::uint64_t) mutable { return --left > 0; }, true);
   for (QueuePosition n = 0; n != 900; ++n) {
     const auto value = n % 3 == 0 ? std::nullopt : std::optional<std::string_view>("v");
     index.apply(n, KeyedRecord{names.topic(), {}, value}.encode(), 0);
@@ -65,7 +65,7 @@ TEST(MqttTopicProperty, TheSearchForRetainedMessagesFindsEachMatchOnce) {
 }
 
 TEST(MqttTopicProperty, ASearchCostsAsMuchAsItFinds) {
-  KeyedIndex index(0, true);
+  KeyedIndex index([](std::uint64_t) { return false; }, true);
   for (QueuePosition n = 0; n != 3000; ++n) {
     const std::string topic = "home/" + std::to_string(n) + (n % 1000 == 0 ? "/alarm" : "/state");
     index.apply(n, KeyedRecord{topic, {}, "v"}.encode(), 0);
@@ -125,7 +125,7 @@ TEST(KeyedIndexProperty, TheOrderOfReadingDoesNotChangeTheWinners) {
     const KeyedMessages log = random_keyed_log(random);
     std::vector<std::pair<QueuePosition, MessageRef>> shuffled(log.begin(), log.end());
     std::shuffle(shuffled.begin(), shuffled.end(), random);
-    KeyedIndex index(UINT64_MAX);
+    KeyedIndex index;
     for (const auto& [position, message] : shuffled) index.apply(position, message, 0);
     ASSERT_EQ(values_of(index), naive_values(log));
     ASSERT_EQ(index.end(), log.size());
@@ -150,7 +150,7 @@ TEST(KeyedIndexProperty, RemovingGarbageRevivesNoValue) {
     KeyedMessages log = random_keyed_log(random);
     // The last message always stays, and so does the garbage behind it.
     log.emplace(log.size(), KeyedRecord{"last", {}, "x"}.encode());
-    KeyedIndex index(UINT64_MAX);
+    KeyedIndex index;
     if (round % 2 == 0) {
       for (const auto& [position, message] : log) index.apply(position, message, 0);
     } else {

@@ -18,7 +18,7 @@ std::vector<QueuePosition> garbage_of(const KeyedIndex& index, std::uint64_t sin
 }
 
 TEST(KeyedIndex, ALateWriteOfAnOlderVersionLoses) {
-  KeyedIndex index(UINT64_MAX);
+  KeyedIndex index;
   EXPECT_TRUE(index.apply(0, KeyedRecord{"k", {5, 2}, "new"}.encode(), 0));
   EXPECT_FALSE(index.apply(1, KeyedRecord{"k", {4, 8}, "old"}.encode(), 0));
   EXPECT_FALSE(index.apply(2, KeyedRecord{"k", {4, 9}}.encode(), 0));
@@ -30,7 +30,7 @@ TEST(KeyedIndex, AClaimThatWasHeldUpLosesAgainstALaterOneWithItsEpoch) {
   constexpr std::uint64_t kNoon = 1'800'000'000'000;
   const KeyVersion held_up{5, nonce_of_claim(kNoon, NodeNumber{255}, UINT32_MAX)};
   const KeyVersion later{5, nonce_of_claim(kNoon + 16, NodeNumber{1}, 0)};
-  KeyedIndex index(UINT64_MAX);
+  KeyedIndex index;
   EXPECT_TRUE(index.apply(0, KeyedRecord{"k", later, "later"}.encode(), 0));
   EXPECT_FALSE(index.apply(1, KeyedRecord{"k", held_up, "held up"}.encode(), 0));
   EXPECT_EQ(held_up.nonce % 2, 0U);
@@ -38,7 +38,7 @@ TEST(KeyedIndex, AClaimThatWasHeldUpLosesAgainstALaterOneWithItsEpoch) {
 }
 
 TEST(KeyedIndex, ATopicKeepsTheValueThatWasWrittenLastAndNotTheOneThatCameLast) {
-  KeyedIndex index(UINT64_MAX, true);
+  KeyedIndex index({}, true);
   index.apply(5, KeyedRecord{"t", {}, "newer"}.encode(KeyVersion{5, 1}), 0);
   index.apply(6, KeyedRecord{"t", {}, "held up"}.encode(KeyVersion{3, 9}), 0);
   EXPECT_EQ(index.find("t")->value(), "newer");
@@ -47,7 +47,7 @@ TEST(KeyedIndex, ATopicKeepsTheValueThatWasWrittenLastAndNotTheOneThatCameLast) 
 }
 
 TEST(KeyedIndex, GarbageIsCountedInBytesUntilItIsForgotten) {
-  KeyedIndex index(UINT64_MAX);
+  KeyedIndex index;
   index.apply(0, KeyedRecord{"k", {}, std::string(1000, 'x')}.encode(), 0);
   EXPECT_EQ(index.garbage_bytes(), 0U);
   index.apply(1, KeyedRecord{"k", {}, "b"}.encode(), 0);
@@ -57,7 +57,7 @@ TEST(KeyedIndex, GarbageIsCountedInBytesUntilItIsForgotten) {
 }
 
 TEST(KeyedIndex, GarbageWaitsForItsTimeAndTheLastMessageStays) {
-  KeyedIndex index(UINT64_MAX);
+  KeyedIndex index;
   index.apply(0, KeyedRecord{"k", {}, "a"}.encode(), 10);
   index.apply(1, KeyedRecord{"k"}.encode(), 20);
   EXPECT_THAT(garbage_of(index, 19), IsEmpty());
@@ -69,7 +69,7 @@ TEST(KeyedIndex, GarbageWaitsForItsTimeAndTheLastMessageStays) {
 }
 
 TEST(KeyedIndex, AnEntryThatIsNotLoggedLeavesNothingBehind) {
-  KeyedIndex index(UINT64_MAX);
+  KeyedIndex index;
   index.apply(KeyedIndex::kNotLogged, KeyedRecord{"k", {1, 2}, "a"}.encode(), 0);
   EXPECT_EQ(index.count(), 1U);
   index.apply(KeyedIndex::kNotLogged, KeyedRecord{"k", {1, 3}}.encode(), 0);
@@ -80,7 +80,7 @@ TEST(KeyedIndex, AnEntryThatIsNotLoggedLeavesNothingBehind) {
 
 TEST(KeyedIndex, ValuesBeyondTheCacheAreKnownOnlyByTheirPosition) {
   const std::string value(600, 'x');
-  KeyedIndex index(1000);
+  KeyedIndex index([&index](std::uint64_t size) { return index.cached_bytes() + size <= 1000; });
   index.apply(0, KeyedRecord{"a", {}, value}.encode(), 0);
   index.apply(1, KeyedRecord{"b", {}, value}.encode(), 0);
   EXPECT_TRUE(index.find("a")->message);
