@@ -67,12 +67,14 @@ void StreamQueries::statistics(const StreamStats& request) {
                const auto shown = [&last](QueuePosition offset) {
                  return static_cast<std::int64_t>(std::min(offset + 1, last.extent.end)) - 1;
                };
-               wire_.reply(StreamStatsAnswer{.statistics = {
-                                                 {"committed_chunk_id", shown(last.next)},
-                                                 {"committed_offset", shown(last.extent.end - 1)},
-                                                 {"first_chunk_id", shown(last.extent.begin)},
-                                                 {"last_chunk_id", shown(last.next)},
-                                             }});
+               wire_.reply(StreamStatsAnswer{
+                   .statistics = {
+                       {"committed_chunk_id", shown(last.next)},
+                       {"committed_offset", shown(last.extent.end - 1)},
+                       {"first_chunk_id",
+                        last.extent.end == 0 ? -1 : static_cast<std::int64_t>(last.extent.begin)},
+                       {"last_chunk_id", shown(last.next)},
+                   }});
              });
 }
 

@@ -81,6 +81,8 @@ void MessageLane::put_back(QueuePosition position, MessageRef message, const Mes
   tracked_ += tracked ? 1 : 0;
   timed_ = timed_ || facts.time != 0;
   ++fresh_;
+  ++appended_;
+  appended_envelopes_ += message->size() - message->body().size();
   Entry entry(std::move(message), facts, tracked);
   if (stored) entry.set_stored();
   messages_.insert(position, std::move(entry));

@@ -10,6 +10,8 @@
 
 namespace coney {
 
+constexpr std::uint64_t kBetweenTries = 20;  // Milliseconds.
+
 MessageQueue::MessageQueue(QueueHost& host, QueueJournal& journal, QueueId id,
                            std::shared_ptr<const QueueRecord> record, QueueSettingsPtr settings,
                            StoredQueueId stored_id)
@@ -187,7 +189,7 @@ void MessageQueue::on_time() {
   if (!core_.leads()) return changed();
   // Deleting the queue would lose the dead letters that wait for their target.
   if (had_deferred || core_.defers_deaths() || has_unsent_letters()) used();
-  if (had_deferred) calls_.serve();
+  calls_.serve();
   if (relay_) relay_->pass_on_due();
   if (is_unused() && uptime >= last_used_ + expiry()) {
     is_being_deleted_ = true;
@@ -218,7 +220,7 @@ std::uint64_t MessageQueue::expiry() const {
 
 void MessageQueue::arm_timer() {
   if (!core_.is_timed() && !core_.settings().expires && !lanes_.find_dead_letters() &&
-      !core_.is_held() && !core_.defers_deaths()) [[likely]]
+      !core_.is_held() && !core_.defers_deaths() && !core_.has_dying()) [[likely]]
     return;
   if (is_being_deleted_) return;
   std::uint64_t next = (relay_ ? relay_->next_due() : core_.next_expiry()).value_or(UINT64_MAX);
@@ -239,6 +241,8 @@ std::uint64_t MessageQueue::next_uptime_event() {
   if (!core_.leads()) return next;
   next = std::min(next, cache_.due_at_uptime());
   if (core_.defers_deaths()) next = std::min(next, next_try_of_deaths());
+  if (calls_.has_waiting() && has_unsent_letters())
+    next = std::min(next, host_.uptime() + kBetweenTries);
   if (is_unused()) next = std::min(next, last_used_ + expiry());
   const DeadLetterPublisher* letters = lanes_.find_dead_letters();
   if (letters) next = std::min(next, letters->next_retry().value_or(UINT64_MAX));
@@ -295,7 +299,6 @@ bool MessageQueue::has_unsent_letters() {
 
 // Answers and commits lead to changed(), but the end of the disk's congestion does not.
 std::uint64_t MessageQueue::next_try_of_deaths() {
-  constexpr std::uint64_t kBetweenTries = 20;  // Milliseconds.
   if (core_.has_room_for_deaths()) return host_.uptime();
   return sets_letters_aside() || calls_.has_waiting() ? host_.uptime() + kBetweenTries : UINT64_MAX;
 }

@@ -7,6 +7,18 @@
 
 namespace coney {
 
+namespace {
+
+// A relay reads its messages a little early, so that those of all its lanes leave in order.
+std::optional<std::uint64_t> time_of_need(MessageQueue& queue) {
+  constexpr std::uint64_t kEarly = 1000;  // Milliseconds.
+  if (!queue.relays()) return queue.core().next_expiry();
+  const std::optional<std::uint64_t> due = queue.core().next_due();
+  return due ? std::optional(*due - std::min(*due, kEarly)) : std::nullopt;
+}
+
+}  // namespace
+
 QueueCache::QueueCache(MessageQueue& queue)
     : CacheUser(queue.journal().cache(), CacheKind::kQueues),
       queue_(queue),
@@ -18,6 +30,7 @@ void QueueCache::note_envelopes(std::pair<std::uint64_t, std::uint64_t> appended
                                 std::uint64_t count) {
   const auto [messages, bytes] = appended;
   if (messages == 0) return;
+  if (envelope_ == 0) count = messages;  // After a restart, the first messages stand for all.
   envelope_ += (static_cast<float>(bytes) - envelope_ * static_cast<float>(messages)) /
                static_cast<float>(std::max(count, messages));
 }
@@ -54,7 +67,7 @@ void QueueCache::evict(Eviction how) {
   constexpr std::uint64_t kSoon = 1000;  // Milliseconds.
   if (core.is_timed()) queue_.set_time();
   const bool expires_soon =
-      core.next_expiry().value_or(UINT64_MAX) < queue_.host().wall_time() + kSoon;
+      time_of_need(queue_).value_or(UINT64_MAX) < queue_.host().wall_time() + kSoon;
   const bool keeps_head = is_consumed || expires_soon || needs_head();
   const std::uint64_t least = queue_.journal().least_eviction();
   // A queue that ends with its client could not wait for the contents of its last dead letters.
@@ -77,7 +90,8 @@ void QueueCache::evict(Eviction how) {
 bool QueueCache::needs_head() {
   const QueueCore& core = queue_.core();
   return core.leads() && (core.wants_next() || core.is_held() || core.defers_deaths() ||
-                          queue_.calls().has_waiting() || queue_.relays());
+                          queue_.calls().has_waiting() ||
+                          (queue_.relays() && (core.is_paused() || !core.is_timed())));
 }
 
 // A replica that does not decide now looks at its next message again when it does.
@@ -88,7 +102,7 @@ void QueueCache::note_head() {
   rest_->returned = returned_count();
   rest_->timestamp = head_timestamp();
   if (!core.lanes().is_timed()) return;
-  const std::optional<std::uint64_t> due = core.leads() ? core.next_expiry() : 0;
+  const std::optional<std::uint64_t> due = core.leads() ? time_of_need(queue_) : 0;
   if (!due || *due >= rest_->due_at) return;
   rest_->due_at = *due;
   rest_->due_at_uptime = queue_.uptime_at(*due);

@@ -76,12 +76,13 @@ bool QueueCalls::defers_removal(QueueCaller& caller, QueueAnswer& answer) {
   return true;
 }
 
-// A basic.get also waits for messages that are held, or paged out. A deletion waits for the dead
-// letters of hollow messages.
+// A basic.get also waits for messages that are held, or paged out. A deletion waits a while for
+// dead letters.
 bool QueueCalls::must_wait(const WaitingCall& call) {
   if (queue_.replication() && !queue_.core().leads()) return true;
   if (call.behind > queue_.replication_progress().committed) return true;
-  if (std::holds_alternative<DeleteCall>(call.call) && queue_.core().has_dying())
+  if (const auto* deletion = std::get_if<DeleteCall>(&call.call);
+      deletion && (deletion->if_empty ? queue_.core().has_dying() : queue_.has_unsent_letters()))
     return queue_.host().uptime() < call.patient_until;
   if (!std::holds_alternative<GetCall>(call.call)) return false;
   if (queue_.core().is_held()) return true;

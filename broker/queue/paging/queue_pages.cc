@@ -433,7 +433,8 @@ void QueuePages::read(ChunkNumber number, StorageResult<std::shared_ptr<const Ch
   const QueueChunk::Read read = at->chunk.read();
   if (read.moves && chunk) write_copy(*at, **chunk);
   if (chunk) at->corrupt.reset();
-  if (!chunk && chunk.error().code == StorageErrorCode::kCorrupt && at->has_hollow)
+  if (!chunk && chunk.error().code == StorageErrorCode::kCorrupt &&
+      (at->has_hollow || at->is_to_fill))
     at->corrupt = chunk.error();
   if (std::exchange(at->is_to_fill, false) && !at->corrupt)
     chunk ? fill(*at, **chunk) : at->chunk.fail();

@@ -49,7 +49,7 @@ void QueuePages::evict_fresh(bool keeps_head, std::uint64_t least, const MayWrit
 
 void QueuePages::evict_delivered(bool keeps_head, std::uint64_t least, const MayWrite& may_write) {
   constexpr std::size_t kSmallest = 96;  // A stand-in takes half of that.
-  if (!may_evict() || lane_.awaited_content()) return;
+  if (!may_evict()) return;
   const std::optional head =
       keeps_head && lane_.has_next() ? std::optional(lane_.peek()) : std::nullopt;
   const QueuePosition read = lane_.is_paged() ? lane_.first_paged().first : lane_.end();
@@ -93,7 +93,12 @@ bool QueuePages::fill_next(bool leads) {
   assert(page_with(*position));
   Page& page = *page_with(*position);
   if (page.corrupt) {
-    disk_.lost(1, *page.corrupt);
+    std::uint64_t hollow = 0;  // They are reported together, and each leaves when it is needed.
+    for (auto at = lane_.next_resident(page.positions.first);
+         page.has_hollow && at <= page.positions.last; at = lane_.next_resident(at + 1))
+      hollow += lane_.find(at)->is_hollow() ? 1 : 0;
+    if (hollow != 0) disk_.lost(hollow, *page.corrupt);
+    page.has_hollow = false;
     lane_.lose(*position);
     lane_.paged_changed();
     return true;

@@ -62,6 +62,12 @@ std::uint64_t StreamClient::end_of(const Queue& stream) {
   return static_cast<std::uint64_t>(answer.statistics.at("committed_offset") + 1);
 }
 
+std::uint64_t StreamClient::begin_of(const Queue& stream) {
+  const streams::Frame answer = await_answer(protocol_.statistics(stream.name), &stream);
+  return static_cast<std::uint64_t>(
+      std::max<std::int64_t>(answer.statistics.at("first_chunk_id"), 0));
+}
+
 void StreamClient::check_metadata(const Queue& stream) {
   const Time asked_at = now();
   const streams::Frame answer = await_answer(protocol_.metadata({&stream.name, 1}), &stream);

@@ -34,6 +34,8 @@ class StreamClient final : public Connection {
   void end_link(LinkId id);
   // The offset behind the last committed message.
   std::uint64_t end_of(const Queue& stream);
+  // Retention has deleted the messages in front of this offset.
+  std::uint64_t begin_of(const Queue& stream);
   // While all is calm, the metadata has a leader for the stream.
   void check_metadata(const Queue& stream);
 

@@ -84,7 +84,8 @@ bool StreamReader::read_to_end(StreamClient& client, StreamClient::LinkId link) 
     const Time before = read_at_;
     client.serve(now() + 500ms, [&] { return read_at_ != before; });
   }
-  if (next_ < end && wants_all() && is_whole && stream_.purged_at < 0s) {
+  if (next_ < end && wants_all() && is_whole && stream_.purged_at < 0s &&
+      client.begin_of(stream_) < end) {
     violate(8, "{} does not serve a reader of {} from offset {} to {}", client.node().name(),
             stream_.name, next_, end);
   }
