@@ -1,5 +1,6 @@
 #include "mgmt-ui/features/findings/queue_watch.h"
 
+#include "broker/protocols/mqtt/state/mqtt_queues.h"
 #include "mgmt-ui/views/stats/statistics.h"
 
 namespace coney::management::findings {
@@ -74,6 +75,10 @@ void QueueWatch::follow(const Vhost& vhost, const CatalogQueue& queue, VhostThre
   const bool lacks_consumers =
       threshold && stats.gauges.consumers < threshold->min_consumers.value_or(0);
   if (stats.gauges.messages() + stats.counts[kDeadLetter] == 0 && !lacks_consumers) return;
+  // A fleet has very many sessions whose clients are away, and no rule is about those.
+  if (stats.gauges.consumers + stats.counts[kDeadLetter] == 0 && !threshold &&
+      is_mqtt_subscription(*queue.record))
+    return;
   if (known) memories_.insert(std::move(known));
   QueueMemory& memory = memories_[queue.stored_id];
   if (!memory.record) memory.last = sample_before_first(queue, stats, now_);

@@ -58,6 +58,7 @@ Reply show_replication(Call& call) {
 }  // namespace
 
 ReplicationView replication_view(const Call& call) {
+  if (call.catalog().nodes().empty()) return {};
   AffectedQueues without_majority, majority_lost, too_few_replicas;
   LaggingNodes lagging;
   for (const auto& [vhost_name, vhost] : call.catalog().vhosts()) {
