@@ -1,5 +1,7 @@
 """A client that has been replaced has no further effect, and no number from a lost history hides a message."""
 
+import itertools
+import os
 import pathlib
 import signal
 import sys
@@ -110,27 +112,28 @@ def interrupted_connect(first, second, _third):
             expect(first.connect(name, **LASTING).texts(1), ["kept"])
 
 
-@across_nodes(Place, "a CONNECT that its client abandons during a very short pause does not wipe a newer session")
-def briefly_held_connect(first, second, _third):
-    writer, process = first.connect("writer"), cluster.nodes[1].process
-    for trial in range(8):
-        second.connect(f"early-{trial}")
-        late = {f"device-{trial}-{number}": second.dial() for number in range(3)}
-        for name, client in late.items():
-            client.write(packets.connect(name, user=f"{first.vhost}:guest", password="guest", session_expiry=600))
-        time.sleep(trial / 20_000)  # As above.
+@across_nodes(Place, "a CONNECT that has waited out a very short pause does not wipe a newer session")
+def briefly_held_connect(first, *others):
+    writer = first.connect("writer")
+    # The pause is long at a node that leads the definitions, so both other nodes are tried.
+    for number, (place, rest) in enumerate(itertools.product(others, [b"", b"\xc0\0"])):
+        name, process = f"device-{number}", place.broker.process
+        first.connect(name, **LASTING).subscribe(name).disconnect()
+        place.connect(f"early-{number}")
         process.send_signal(signal.SIGSTOP)
         try:
-            for name, client in late.items():
-                client.drop()
-                first.connect(name, **LASTING).subscribe(name).disconnect()
-                writer.publish(name, "kept")
+            os.waitid(os.P_PID, process.pid, os.WSTOPPED | os.WNOWAIT)
+            late = place.dial()
+            late.write(packets.connect(name, user=f"{first.vhost}:guest", password="guest"))
+            time.sleep(0.15)  # CONNECTs within 0.1 s count as simultaneous.
+            late.write(rest)  # A PINGREQ must not make the CONNECT look new.
+            first.connect(name, **LASTING).disconnect()
+            writer.publish(name, "kept")
         finally:
             process.send_signal(signal.SIGCONT)
+        assert late.wait(Kind.CONNACK).code != 0
         await_view(EVERY_NODE)
-        second.connect(f"later-{trial}")
-        for name in late:
-            expect(first.connect(name, **LASTING).texts(1), ["kept"])
+        expect(first.connect(name, **LASTING).texts(1), ["kept"])
 
 
 @across_nodes(Place, "a CONNECT that reaches a node just after its pause takes the session over")
