@@ -184,10 +184,11 @@ def read_short_stream(number):
     make_leader("short", number)
     with channel_at(number) as channel:
         channel.basic_qos(prefetch_count=1)
-        method, *_ = next(channel.consume("short", arguments={"x-stream-offset": "first"}, inactivity_timeout=LONGEST))
-    expect(method is not None, True)
+        got = []
+        channel.basic_consume("short", lambda *_: got.append(True), arguments={"x-stream-offset": "first"})
+        fill_short_stream(2)  # Retention may have deleted all earlier messages.
+        until("a message of the short stream", lambda: channel.connection.process_data_events() or got)
     expect("asks the other replicas" in cluster.nodes[number].log.read_text(), False)
-    fill_short_stream(2)
 
 
 @contextlib.contextmanager
