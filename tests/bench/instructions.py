@@ -1,4 +1,4 @@
-"""Counts the instructions that a message costs a single node, beside an earlier commit.
+"""Counts the instructions that a message costs in the loads A to G, beside an earlier commit.
 
   ./dev bench instructions COMMIT [--messages N]
 
@@ -12,31 +12,37 @@ import subprocess
 import tempfile
 from pathlib import Path
 
-from brokers import ROOT, Coney
+from brokers import ROOT, Cluster, Coney, bench_words
+from scenarios import SCENARIOS, Scenario
 
 BIN = ROOT / "build/release/bin"
-STORED = ["--persistent", "--confirms", "1000"]
-LOADS = {
-    "identical messages, transient": ["--identical"],
-    "application traffic, transient": [],
-    "application traffic, persistent with confirms": STORED,
-    "application traffic, quorum queue with confirms": [*STORED, "--queue-type", "quorum"],
-}
+LOADS = [each for each in SCENARIOS if re.match(r"[A-G]\.", each.name) and not each.tls]
 
 
-def count_instructions(binary: Path, load: list[str], messages: int) -> int:
+def start(binary: Path, load: Scenario, within: list[str]) -> Coney | Cluster:
+    if load.nodes == 1:
+        return Coney(binary, "shards = 1", within)
+    cluster = Cluster(settings=["shards = 1"])
+    for node in cluster.nodes:
+        node.program, node.within = binary, within
+    cluster.start(120)
+    return cluster
+
+
+def count_instructions(binary: Path, load: Scenario, messages: int) -> int:
     with tempfile.TemporaryDirectory() as directory:
-        profile = Path(directory, "profile")
-        broker = Coney(binary, "shards = 1", ["valgrind", "--tool=callgrind", f"--callgrind-out-file={profile}"])
+        broker = start(binary, load, ["valgrind", "--tool=callgrind", f"--callgrind-out-file={directory}/%p"])
+        nodes = broker.nodes if isinstance(broker, Cluster) else [broker]
         try:
-            subprocess.run([BIN / "coney-bench", "--uri", broker.uri, "throughput", *load, "--max-backlog", "5000",
+            subprocess.run([BIN / "coney-bench", *bench_words(load, nodes), "--max-backlog", "5000",
                             "--messages", str(messages)], check=True, stdout=subprocess.DEVNULL)
         finally:
             broker.stop()
-        return int(re.findall(r"^summary: (\d+)", profile.read_text(), re.MULTILINE)[0])
+        profiles = [file.read_text() for file in Path(directory).iterdir()]
+        return sum(int(re.findall(r"^summary: (\d+)", each, re.MULTILINE)[0]) for each in profiles)
 
 
-def per_message(binary: Path, load: list[str], messages: int) -> float:
+def per_message(binary: Path, load: Scenario, messages: int) -> float:
     few, many = (count_instructions(binary, load, count) for count in (messages, 3 * messages))
     return (many - few) / (2 * messages)
 
@@ -45,11 +51,14 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("earlier", type=Path, help="the broker to compare with")
     parser.add_argument("--messages", type=int, default=100_000)
+    parser.add_argument("--only", default="ABCDEFG", help="the letters of the loads")
     options = parser.parse_args()
     print("| load | earlier | now | change |\n|---|--:|--:|--:|")
-    for name, load in LOADS.items():
+    for load in LOADS:
+        if load.name[0] not in options.only:
+            continue
         earlier, now = (per_message(binary, load, options.messages) for binary in (options.earlier, BIN / "coney"))
-        print(f"| {name} | {earlier:.0f} | {now:.0f} | {100 * (now / earlier - 1):+.1f} % |", flush=True)
+        print(f"| {load.name} | {earlier:.0f} | {now:.0f} | {100 * (now / earlier - 1):+.1f} % |", flush=True)
 
 
 if __name__ == "__main__":
