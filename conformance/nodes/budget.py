@@ -1,6 +1,7 @@
 """Stored messages keep no alarm on, idle queues keep their times, and a vhost's limits hold in the whole cluster."""
 
 import pathlib
+import random
 import sys
 import time
 
@@ -19,6 +20,7 @@ from conformance.streams import stage as streams
 SMALL = "vm_memory_high_watermark.absolute = 128MiB"
 QUORUM = {"x-queue-type": "quorum"}
 RETRIES = QUORUM | {"x-delayed-retry-type": "all", "x-delayed-retry-min": 4000}
+TO_DEAD = {"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "dead"}
 MANY = 2000  # Their bodies exceed the memory limit.
 
 
@@ -32,8 +34,8 @@ def body_of(number):
     return b"%08d" % number * 10_000
 
 
-def fill(channel, queue, count, arguments=None):
-    channel.queue_declare(queue, durable=True, arguments=arguments)
+def fill(channel, queue, count, arguments=None, **flags):
+    channel.queue_declare(queue, durable=True, arguments=arguments, **flags)
     for number in range(count):
         channel.basic_publish("", queue, body_of(number), pika.BasicProperties(delivery_mode=1 + number % 2))
     until(f"the messages of {queue}", lambda: ready(channel, queue) == count)
@@ -59,7 +61,7 @@ def await_room(*nodes):
 def hold_return_and_reject(nodes, arguments):
     channel = channel_of(nodes[0])
     channel.queue_declare("dead", durable=True)
-    fill(channel, "q", MANY, arguments | {"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "dead"})
+    fill(channel, "q", MANY, arguments | TO_DEAD)
     last = take(channel, "q", MANY)
     await_room(*nodes)
     channel.basic_nack(last, multiple=True)
@@ -84,6 +86,46 @@ def delivered_messages():
 def retried_messages():
     await_view(EVERY_NODE)
     hold_return_and_reject(cluster.nodes, RETRIES)
+
+
+@check("evicted messages that are rejected out of order come back a few at a time, and a deletion waits for them")
+def scattered_rejects():
+    with Broker(settings=[SMALL]) as broker:
+        channel = channel_of(broker)
+        channel.queue_declare("dead", durable=True)
+        fill(channel, "q", MANY, TO_DEAD)
+        take(channel, "q", MANY)
+        await_room(broker)
+        for tag in random.Random(1).sample(range(1, MANY + 1), MANY):
+            channel.basic_reject(tag, requeue=False)
+        channel.queue_delete("q")
+        until("the dead letters", lambda: ready(channel, "dead") == MANY)
+
+
+@check("the last dead letters of an exclusive queue outlive its connection")
+def last_letters():
+    with Broker() as broker:
+        owner, channel = channel_of(broker), channel_of(broker)
+        channel.queue_declare("dead", durable=True)
+        fill(owner, "q", 500, TO_DEAD, exclusive=True)
+        owner.basic_nack(take(owner, "q", 500), multiple=True, requeue=False)
+        owner.connection.close()
+        until("the dead letters", lambda: ready(channel, "dead") == 500)
+
+
+@check("delayed exchanges and large properties leave the memory too, also after a restart")
+def delayed_messages():
+    with Broker(settings=[SMALL]) as broker:
+        channel = channel_of(broker)
+        channel.confirm_delivery()
+        late = pika.BasicProperties(delivery_mode=2, headers={"x-delay": 3_600_000, "large": "x" * 80_000})
+        for number in range(MANY):
+            name = f"x{number // 3}"
+            channel.exchange_declare(name, "x-delayed-message", durable=True, arguments={"x-delayed-type": "direct"})
+            channel.basic_publish(name, "q", b"", late)
+        broker.restart_cleanly()
+        until("the count", lambda: broker.get("/coney/vhost-use")[0]["stored_bytes"] > MANY * 80_000)
+        await_room(broker)
 
 
 @check("messages expire in queues that have left the memory, and in quiescent groups")
