@@ -1,5 +1,6 @@
 """Stored messages keep no alarm on, idle queues keep their times, and a vhost's limits hold in the whole cluster."""
 
+import itertools
 import pathlib
 import random
 import sys
@@ -88,18 +89,24 @@ def retried_messages():
     hold_return_and_reject(cluster.nodes, RETRIES)
 
 
-@check("evicted messages that are rejected out of order come back a few at a time, and a deletion waits for them")
+@check("an evicted backlog is delivered without an acknowledgement, and rejected out of order with few reads")
 def scattered_rejects():
-    with Broker(settings=[SMALL]) as broker:
+    count, size, tags = 40_000, 2000, []
+    with Broker(settings=["vm_memory_high_watermark.absolute = 96MiB"]) as broker:
         channel = channel_of(broker)
         channel.queue_declare("dead", durable=True)
-        fill(channel, "q", MANY, TO_DEAD)
-        take(channel, "q", MANY)
-        await_room(broker)
-        for tag in random.Random(1).sample(range(1, MANY + 1), MANY):
-            channel.basic_reject(tag, requeue=False)
+        channel.queue_declare("q", durable=True, arguments=TO_DEAD)
+        for _ in range(count):
+            channel.basic_publish("", "q", bytes(size), pika.BasicProperties(delivery_mode=2))
+        for method, _, _ in itertools.islice(channel.consume("q", inactivity_timeout=30), count):
+            assert method, f"the queue stalls after {len(tags)} messages"
+            tags.append(method.delivery_tag)
+        rejects = (pika.spec.Basic.Reject(tag, requeue=False) for tag in random.Random(1).sample(tags, count))
+        frames = b"".join(pika.frame.Method(1, each).marshal() for each in rejects)
+        channel.connection._impl._output_marshaled_frames([frames])
         channel.queue_delete("q")
-        until("the dead letters", lambda: ready(channel, "dead") == MANY)
+        until("the dead letters", lambda: ready(channel, "dead") == count)
+        assert int(pathlib.Path(f"/proc/{broker.pid}/io").read_text().split()[1]) < 20 * count * size
 
 
 @check("the last dead letters of an exclusive queue outlive its connection")
@@ -126,6 +133,20 @@ def delayed_messages():
         broker.restart_cleanly()
         until("the count", lambda: broker.get("/coney/vhost-use")[0]["stored_bytes"] > MANY * 80_000)
         await_room(broker)
+
+
+@check("after a restart, a few large headers do not count for the whole queue")
+def bytes_after_restart():
+    with Broker(settings=[SMALL]) as broker:
+        channel = channel_of(broker)
+        channel.queue_declare("q", durable=True)
+        for number in range(20_000):
+            headers = {"large": "x" * 20_000} if number < 100 else None
+            channel.basic_publish("", "q", bytes(2000), pika.BasicProperties(delivery_mode=2, headers=headers))
+        until("the messages", lambda: ready(channel, "q") == 20_000)
+        broker.restart_cleanly()
+        channel_of(broker).basic_get("q")
+        until("the count", lambda: 40e6 < broker.get("/coney/vhost-use")[0]["stored_bytes"] < 50e6)
 
 
 @check("messages expire in queues that have left the memory, and in quiescent groups")

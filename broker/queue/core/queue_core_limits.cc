@@ -41,7 +41,7 @@ bool QueueCore::let_die(MessageLane& lane, DeathReason reason) {
   return true;
 }
 
-// Later deaths wait behind those of hollow messages, so that the dead letters keep their order.
+// Later deaths wait behind those of hollow messages, and do not overtake older messages.
 void QueueCore::die(MessageLane& lane, QueuePosition place, Entry& entry, DeathReason reason) {
   if (!settings_->dead_letter_exchange || (!entry.is_hollow() && dying_.empty()))
     return die_now(lane, place, entry, reason);
@@ -52,7 +52,15 @@ void QueueCore::die(MessageLane& lane, QueuePosition place, Entry& entry, DeathR
   dying_.emplace_back(lanes_.position(lane, place), reason);
 }
 
+// Out of order, each hollow message would cost the read of a whole chunk.
 void QueueCore::finish_deaths() {
+  constexpr std::size_t kLookAhead = 1024;
+  const auto near =
+      std::next(dying_.begin(), static_cast<std::ptrdiff_t>(std::min(dying_.size(), kLookAhead)));
+  if (!std::is_sorted(dying_.begin(), near)) {
+    lanes_.of(dying_.front().first).awaited_content().reset();
+    dying_.sort();
+  }
   for (; !dying_.empty(); dying_.pop_front(), --dead_) {
     const auto [position, reason] = dying_.front();
     MessageLane& lane = lanes_.of(position);

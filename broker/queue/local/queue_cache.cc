@@ -9,6 +9,10 @@ namespace coney {
 
 namespace {
 
+bool lacks_exchange(MessageQueue& queue) {
+  return queue.relays() && !queue.own_exchange();
+}
+
 // A relay reads its messages a little early, so that those of all its lanes leave in order.
 std::optional<std::uint64_t> time_of_need(MessageQueue& queue) {
   constexpr std::uint64_t kEarly = 1000;  // Milliseconds.
@@ -30,6 +34,7 @@ void QueueCache::note_envelopes(std::pair<std::uint64_t, std::uint64_t> appended
                                 std::uint64_t count) {
   const auto [messages, bytes] = appended;
   if (messages == 0) return;
+  seen_envelopes_ += bytes;
   if (envelope_ == 0) count = messages;  // After a restart, the first messages stand for all.
   envelope_ += (static_cast<float>(bytes) - envelope_ * static_cast<float>(messages)) /
                static_cast<float>(std::max(count, messages));
@@ -53,8 +58,10 @@ std::uint64_t QueueCache::weigh() {
   note_envelopes(appended, count);
   const auto envelope = static_cast<std::uint64_t>(std::max(envelope_, float{sizeof(Message)}));
   const bool follows = queue_.replication() && !queue_.replication()->group().leads();
-  stored_.set(
-      follows || core.settings().purpose == QueuePurpose::kState ? 0 : bodies + count * envelope);
+  // Chunks from before a restart count with their whole length until they are read.
+  const std::uint64_t envelopes =
+      std::min(count * envelope, seen_envelopes_ + count * sizeof(Message));
+  stored_.set(follows || core.settings().purpose == QueuePurpose::kState ? 0 : bodies + envelopes);
   return cached_ =
              bodies - std::min(bodies, on_disk) + cached * (envelope + sizeof(MessageLane::Entry));
 }
@@ -66,8 +73,8 @@ void QueueCache::evict(Eviction how) {
   const bool is_consumed = how == Eviction::kBacklog && core.consumers().count() != 0;
   constexpr std::uint64_t kSoon = 1000;  // Milliseconds.
   if (core.is_timed()) queue_.set_time();
-  const bool expires_soon =
-      time_of_need(queue_).value_or(UINT64_MAX) < queue_.host().wall_time() + kSoon;
+  const bool expires_soon = !lacks_exchange(queue_) && time_of_need(queue_).value_or(UINT64_MAX) <
+                                                           queue_.host().wall_time() + kSoon;
   const bool keeps_head = is_consumed || expires_soon || needs_head();
   const std::uint64_t least = queue_.journal().least_eviction();
   // A queue that ends with its client could not wait for the contents of its last dead letters.
@@ -126,7 +133,11 @@ void QueueCache::wake_if_needed() {
   if (!core.leads()) return;
   const bool is_due = due_at() != UINT64_MAX && (queue_.host().wall_time() >= due_at() ||
                                                  queue_.host().uptime() >= due_at_uptime());
-  if (is_due || needs_head()) wake();
+  if (needs_head() || (is_due && !lacks_exchange(queue_))) return wake();
+  if (!is_due) return;
+  constexpr std::uint64_t kUntilNextLook = 1000;  // Milliseconds.
+  rest_->due_at = queue_.host().wall_time() + kUntilNextLook;
+  rest_->due_at_uptime = queue_.host().uptime() + kUntilNextLook;
 }
 
 std::uint64_t QueueCache::returned_count() {

@@ -49,7 +49,7 @@ class QueueCache final : public CacheUser {
   MessageQueue& queue_;
   std::unique_ptr<Rest> rest_;
   StoredShare stored_;
-  std::uint64_t cached_ = 0;
+  std::uint64_t cached_ = 0, seen_envelopes_ = 0;
   float envelope_ = 0;  // The average bytes of a message beside its body.
 };
 

@@ -30,7 +30,6 @@ std::optional<QueueAnswer> QueueCalls::take(NodeNumber proxy, const QueueCall& c
     const QueueReplication::Progress progress = queue_.replication_progress();
     WaitingCall waiting{*about_messages, {}, progress.committed + progress.uncommitted, proxy};
     if (must_wait(waiting)) {
-      constexpr std::uint64_t kPatience = 10'000;  // Milliseconds.
       waiting.patient_until = queue_.host().uptime() + kPatience;
       waiting.caller = std::move(caller);
       waiting_.push_back(std::move(waiting));

@@ -16,6 +16,9 @@ class MessageQueue;
 
 class QueueCalls {
  public:
+  // Milliseconds for which a call waits for messages to become dead letters.
+  static constexpr std::uint64_t kPatience = 10'000;
+
   // The queue outlives this object.
   explicit QueueCalls(MessageQueue& queue) : queue_(queue) {}
 

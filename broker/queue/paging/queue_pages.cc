@@ -168,13 +168,17 @@ bool QueuePages::read_up_to(QueuePosition position) {
 }
 
 void QueuePages::read_ahead() {
-  const bool stalled = lane_.ready_count() != 0 && !lane_.has_next_entry();
-  // What was put back is gone when nothing is left to deliver: delivered, or paged out again.
-  while (!ahead_.empty() && (stalled || ahead_.front().first < lane_.next_fresh())) {
-    ahead_bytes_ -= ahead_.front().second;
-    ahead_.pop_front();
+  // Consumers may take all that is put back, and no acknowledgement need follow.
+  for (QueuePosition seen = UINT64_MAX; seen != lane_.next_fresh();) {
+    seen = lane_.next_fresh();
+    const bool stalled = lane_.ready_count() != 0 && !lane_.has_next_entry();
+    // What was put back is gone when nothing is left to deliver: delivered, or paged out again.
+    while (!ahead_.empty() && (stalled || ahead_.front().first < lane_.next_fresh())) {
+      ahead_bytes_ -= ahead_.front().second;
+      ahead_.pop_front();
+    }
+    take_what_is_there();
   }
-  take_what_is_there();
   if (!needs_next_page() || first_paged().is_too_new) return;
   auto at = at_or_behind(lane_.first_paged().first);
   std::uint64_t bytes = 0;

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "broker/queue/local/queue_calls.h"
 #include "broker/queue/wire/call_coding.h"
 
 namespace coney {
@@ -9,6 +10,15 @@ namespace {
 
 Payload encode_cancel(ProxyConsumer number) {
   return encode_call(QueueCall(CancelCall{{.number = number}}));
+}
+
+// A leader lets a deletion wait for its dead letters.
+std::uint64_t patience_at(const Queue& proxy, const QueueCall& call, NodeNumber leader) {
+  if (!std::holds_alternative<DeleteCall>(call) || leader == NodeNumber{}) return patience_of(call);
+  const Vhost* vhost = proxy.host().catalog().find_vhost(proxy.record().vhost);
+  const CatalogQueue* queue = vhost ? vhost->find_queue(proxy.record().name) : nullptr;
+  return queue && queue->settings->dead_letter_exchange ? QueueCalls::kPatience + 1000
+                                                        : patience_of(call);
 }
 
 }  // namespace
@@ -21,7 +31,8 @@ std::optional<QueueAnswer> ProxyCalls::call(const QueueCall& call, QueueCaller c
   const std::optional<Sequence> number =
       flush ? session_.flush(flush->positions) : session_.call(encode(call, caller, effects));
   if (!number) return QueueAnswer{.status = QueueStatus::kTakenBack};
-  const std::uint64_t rest = caller.rest_of(patience_of(call), proxy_.host().now());
+  const std::uint64_t rest =
+      caller.rest_of(patience_at(proxy_, call, session_.leader()), proxy_.host().now());
   const auto patience = caller.is_nobody() ? std::nullopt : std::optional(rest);
   add(*number, std::move(caller), patience, effects);
   return std::nullopt;
