@@ -70,7 +70,7 @@ struct Shard::MailHandler {
 
   void operator()(DeadLetterMail& mail) { shard.requests().handle_letter(mail); }
   void operator()(DeadLetterArrivedMail& mail) {
-    if (Queue* queue = shard.queues().find(mail.source)) {
+    if (Queue* queue = shard.queues().find_even_ended(mail.source)) {
       queue->dead_letter_arrived(mail.position, mail.by, mail.accepted);
     }
   }

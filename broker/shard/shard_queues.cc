@@ -179,14 +179,15 @@ void ShardQueues::retire(QueueId id) {
   Queue* queue = find(id);
   if (!queue) return;
   const bool is_counted = groups() && groups()->find(queue->stored_id()) == queue;
-  queue->retire();
+  const bool needs_time = ended_.needs_time(*queue);
+  if (!needs_time) queue->retire();
   if (groups()) groups()->remove(*queue);
   waiting_mail_.bounce(id);
   if (shard_.stats()) {
     if (!is_counted) ++shard_.stats()->churn().queue_deleted;
     shard_.stats()->tell(QueueGone{id, queue->shared_record(), queue->counters()});
   }
-  table_.take(id);
+  if (auto taken = table_.take(id); needs_time) ended_.keep(std::move(taken));
 }
 
 void ShardQueues::end_turn() {
@@ -226,7 +227,7 @@ void ShardQueues::mail(StorageMail mail) {
 }
 
 StoredQueue* ShardQueues::find_stored(QueueId id) {
-  Queue* const queue = find(id);
+  Queue* const queue = find_even_ended(id);
   return queue ? &queue->disk() : nullptr;
 }
 

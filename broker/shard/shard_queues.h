@@ -10,6 +10,7 @@
 #include "broker/base/fifo.h"
 #include "broker/base/ids.h"
 #include "broker/queue/storage/storage_host.h"
+#include "broker/shard/ended_queues.h"
 #include "broker/shard/queue_table.h"
 #include "broker/shard/queue_timers.h"
 #include "broker/shard/shard.h"
@@ -27,6 +28,10 @@ class ShardQueues final : public StorageHost {
     shard_.check_thread();
     return table_.find(id);
   }
+  Queue* find_even_ended(QueueId id) const {
+    Queue* const queue = table_.find(id);
+    return queue ? queue : ended_.find(id);
+  }
   // Whether a queue that find() misses is known to be deleted. See QueueTable::has_had().
   bool was_deleted(QueueId id) const { return !shard_.is_in_cluster() || table_.has_had(id); }
   WaitingMail& waiting_mail() { return waiting_mail_; }
@@ -37,7 +42,10 @@ class ShardQueues final : public StorageHost {
   void retire(QueueId id);
   void compact_some() { table_.compact_some(); }
   // Destroys all queues without retiring them, so their messages stay on disk.
-  void clear() { table_.clear(); }
+  void clear() {
+    table_.clear();
+    ended_.clear();
+  }
 
   // See the methods of QueueHost that have these names.
   void end_turn_later(QueueId queue) { ending_turns_.push_back(queue); }
@@ -70,6 +78,7 @@ class ShardQueues final : public StorageHost {
 
   Shard& shard_;
   QueueTable table_;
+  EndedQueues ended_{shard_};
   WaitingMail waiting_mail_;
   QueueTimers timers_;
   std::vector<QueueId> awaiting_changes_, ending_turns_;

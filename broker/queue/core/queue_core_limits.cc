@@ -54,12 +54,16 @@ void QueueCore::die(MessageLane& lane, QueuePosition place, Entry& entry, DeathR
 
 // Out of order, each hollow message would cost the read of a whole chunk.
 void QueueCore::finish_deaths() {
-  constexpr std::size_t kLookAhead = 1024;
+  constexpr std::size_t kFew = 32, kLookAhead = 1024;
+  const auto in_queue_order = [](const auto& one, const auto& other) {
+    return std::pair(level_of(other.first), one.first) <
+           std::pair(level_of(one.first), other.first);
+  };
   const auto near =
       std::next(dying_.begin(), static_cast<std::ptrdiff_t>(std::min(dying_.size(), kLookAhead)));
-  if (!std::is_sorted(dying_.begin(), near)) {
+  if (dying_.size() > kFew && !std::is_sorted(dying_.begin(), near, in_queue_order)) {
     lanes_.of(dying_.front().first).awaited_content().reset();
-    dying_.sort();
+    dying_.sort(in_queue_order);
   }
   for (; !dying_.empty(); dying_.pop_front(), --dead_) {
     const auto [position, reason] = dying_.front();

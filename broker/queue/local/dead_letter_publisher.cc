@@ -103,14 +103,9 @@ bool DeadLetterPublisher::has_room_to_keep(const QueueJournal& journal) const {
 void DeadLetterPublisher::send(const Source& from) {
   const bool must_arrive = from.core.settings().dead_letters_must_arrive();
   taken_memory_ = 0;
-  // A queue that ends with its client would take waiting letters along. The messages that its
-  // consumers hold are in memory anyway, so they may follow those in the window.
-  if (ends_with_client(from.record) && has_room_to_send(from.journal))
-    beyond_window_ = letters_.size() + from.core.unacked_count();
   for (const DeadLetter& letter : std::exchange(letters_, {})) {
-    const bool has_room = beyond_window_ != 0 || has_room_to_send(from.journal);
-    if (beyond_window_ != 0) --beyond_window_;
-    const bool waits = must_arrive || (!has_room && from.lanes.may_keep_letters());
+    const bool waits =
+        must_arrive || (!has_room_to_send(from.journal) && from.lanes.may_keep_letters());
     waits ? keep(from, letter) : send_once(from, letter);
   }
   if (pending_) send_pending(from);

@@ -58,9 +58,6 @@ class DeadLetterPublisher {
   // The target queue `by` has answered.
   void arrived(QueueCore& core, QueuePosition position, QueueId by, bool accepted,
                std::uint64_t now);
-  static bool ends_with_client(const QueueRecord& queue) {
-    return queue.exclusive || queue.auto_delete;
-  }
   // Retries the dead letters that could not be delivered, because that may be possible now.
   void try_again();
   // Another replica leads now, and sends the dead letters that have not left the queue.
@@ -90,7 +87,6 @@ class DeadLetterPublisher {
   std::unordered_map<QueuePosition, Unanswered> unanswered_;
   // The memory of letters_, and of the two kinds in unanswered_.
   std::uint64_t taken_memory_ = 0, sent_memory_ = 0, unsynced_memory_ = 0;
-  std::uint64_t beyond_window_ = 0;  // This many letters may leave although the window is full.
   // Identifies a letter that the queue does not keep. No lane reaches these positions.
   QueuePosition last_ticket_ = at_level(1, 0) / 2;
   std::unique_ptr<PendingLetters> pending_;

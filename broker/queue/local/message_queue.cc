@@ -536,6 +536,16 @@ void MessageQueue::let_go() {
   calls_.serve();
 }
 
+void MessageQueue::dismiss_clients() {
+  assert(!replication_);
+  is_being_deleted_ = true;
+  const std::vector<ConsumerKey> consumers = core_.consumers().keys();
+  core_.pause(true);
+  for (const ConsumerKey& consumer : consumers) core_.cancel(consumer);
+  cancel(consumers);
+  calls_.retire();
+}
+
 void MessageQueue::retire() {
   if (!replication_) cancel(core_.consumers().keys());
   calls_.retire();

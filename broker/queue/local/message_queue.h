@@ -120,6 +120,10 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
   // The core has got this consumer, which has link credit.
   void add_link_consumer(const ConsumerKey& key);
   bool has_unsent_letters();
+  // No deletion of such a queue waits for its dead letters.
+  bool ends_with_client() const { return record_->exclusive || record_->auto_delete; }
+  // The first half of retire(), after which the queue only sends its dead letters.
+  void dismiss_clients();
   // REQUIRES: !is_being_deleted()
   void begin_deletion() {
     assert(!is_being_deleted_);

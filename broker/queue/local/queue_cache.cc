@@ -78,8 +78,7 @@ void QueueCache::evict(Eviction how) {
   const bool keeps_head = is_consumed || expires_soon || needs_head();
   const std::uint64_t least = queue_.journal().least_eviction();
   // A queue that ends with its client could not wait for the contents of its last dead letters.
-  const bool ends_suddenly = DeadLetterPublisher::ends_with_client(queue_.record());
-  const bool hollows = !(ends_suddenly && core.settings().dead_letter_exchange) &&
+  const bool hollows = !(queue_.ends_with_client() && core.settings().dead_letter_exchange) &&
                        (how == Eviction::kAll || cached_ > 4 * queue_.journal().queue_window());
   core.lanes().for_each([&](QueueLevel level, const MessageLane& lane) {
     const bool has_delivered = lane.cached_count() != 0 &&

@@ -1,0 +1,35 @@
+#include "broker/shard/ended_queues.h"
+
+#include "broker/queue/local/message_queue.h"
+#include "broker/shard/shard.h"
+
+namespace coney {
+
+bool EndedQueues::needs_time(Queue& queue) const {
+  auto* const local = dynamic_cast<MessageQueue*>(&queue);
+  return local && local->ends_with_client() && local->has_unsent_letters() &&
+         shard_.catalog().find_vhost(queue.record().vhost);
+}
+
+void EndedQueues::keep(std::unique_ptr<Queue> queue) {
+  const QueueId id = queue->id();
+  dynamic_cast<MessageQueue&>(*queue).dismiss_clients();
+  queues_.emplace(id, std::move(queue));
+  look_later(id, shard_.uptime() + QueueCalls::kPatience);
+}
+
+Queue* EndedQueues::find(QueueId id) const {
+  const auto found = queues_.find(id);
+  return found == queues_.end() ? nullptr : found->second.get();
+}
+
+void EndedQueues::look_later(QueueId id, std::uint64_t deadline) {
+  shard_.run_after(std::chrono::milliseconds(50), [this, id, deadline] {
+    Queue& queue = *queues_.at(id);
+    if (needs_time(queue) && shard_.uptime() < deadline) return look_later(id, deadline);
+    queue.retire();
+    queues_.erase(id);
+  });
+}
+
+}  // namespace coney
