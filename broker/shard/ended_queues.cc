@@ -7,7 +7,8 @@ namespace coney {
 
 bool EndedQueues::needs_time(Queue& queue) const {
   auto* const local = dynamic_cast<MessageQueue*>(&queue);
-  return local && local->ends_with_client() && local->has_unsent_letters() &&
+  return local && local->ends_with_client() &&
+         (local->has_unsent_letters() || local->core().defers_deaths()) &&
          shard_.catalog().find_vhost(queue.record().vhost);
 }
 
@@ -24,8 +25,11 @@ Queue* EndedQueues::find(QueueId id) const {
 }
 
 void EndedQueues::look_later(QueueId id, std::uint64_t deadline) {
-  shard_.run_after(std::chrono::milliseconds(50), [this, id, deadline] {
-    Queue& queue = *queues_.at(id);
+  shard_.run_after(std::chrono::milliseconds(10), [this, id, deadline] {
+    auto& queue = dynamic_cast<MessageQueue&>(*queues_.at(id));
+    queue.core().resume_deaths();
+    queue.core().expire();
+    queue.changed();
     if (needs_time(queue) && shard_.uptime() < deadline) return look_later(id, deadline);
     queue.retire();
     queues_.erase(id);
