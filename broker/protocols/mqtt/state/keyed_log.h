@@ -53,6 +53,8 @@ class KeyedLog : public std::enable_shared_from_this<KeyedLog> {
   std::uint64_t first_live_epoch() const { return first_live_epoch_; }
   // The milliseconds by which the clock of the log's leader is ahead, or 0 if the clocks agree.
   std::int64_t clock_difference() const;
+  // It is early by the time that the leader's last answer took to arrive.
+  std::uint64_t leaders_time_at(std::uint64_t uptime);
   // So many bytes wait to be stored that nobody should begin further work that writes.
   bool is_full() const;
   // For any thread: the log is full, or needs a disk that has an alarm.
@@ -130,7 +132,6 @@ class KeyedLog : public std::enable_shared_from_this<KeyedLog> {
   bool may_stamp() const;
   void stamp(Write& write);
   QueuePosition end_at(std::uint64_t uptime) const;
-  std::uint64_t leaders_time_at(std::uint64_t uptime);
   void on_declared(const TopologyAnswer& answer);
   void on_published(const PublishAnswer& answer);
   void count();

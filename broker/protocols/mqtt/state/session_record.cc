@@ -52,6 +52,7 @@ void visit_parts(auto& fields, SessionPart<SessionRecord> auto& record) {
     fields(message.is_doubtful);
     fields(message.token);
   }
+  fields(record.came_by);
 }
 
 void visit_parts(auto& fields, SessionPart<OwedWill> auto& will) {

@@ -172,6 +172,7 @@ struct SessionStore::Claiming {
   // The version of the client id's record when the claim has last looked, and the uptime of that.
   KeyVersion seen{};
   std::uint64_t seen_at = 0;
+  std::uint64_t came_at_uptime = 0;
   std::uint64_t yields_from = UINT64_MAX;  // A claim with such an epoch may be newer.
   std::uint64_t first_epoch = 0;           // Of the record that the node knew when the claim came.
   std::uint64_t checked_epoch = 0;         // Of the record for which it has looked at its client.
@@ -202,6 +203,7 @@ void SessionStore::claim(SessionClaim claim,
   if (claiming->claim.is_abandoned) claiming->yields_from = earlier_epochs_.front();
   note_holder(*claiming);
   claiming->first_epoch = claiming->seen.epoch;
+  claiming->came_at_uptime = shard_.uptime() - (shard_.wall_time() - claiming->claim.came_at);
   const auto waited = (shard_.now() - claiming->claim.made_at) / std::chrono::milliseconds(1);
   if (waited > 0)
     claiming->seen_at -= std::min(claiming->seen_at, static_cast<std::uint64_t>(waited));
@@ -245,13 +247,15 @@ void SessionStore::decide(const ClaimPtr& claiming, std::uint64_t read_at) {
       shard_.is_in_cluster())
     return learn_queues(claiming);
   claiming->version = {table_.log->index().next_epoch(), claiming->claim.nonce};
+  claiming->claim.wanted.came_by =
+      table_.log->leaders_time_at(claiming->came_at_uptime) + (shard_.uptime() - read_at);
   races_.begin(claiming->claim.client_id, claiming->claim.nonce, claiming->seen);
   clear_the_way(claiming, old, claiming->seen);
 }
 
 // The client may have given up and written this record through another node. Its socket shows that,
-// unless the network has failed. Then only the times tell, and a wrong clock can but refuse it
-// once.
+// unless the network has failed. Then only the times tell. The two nodes' clocks may differ, so the
+// leader's clock has to agree.
 void SessionStore::look_at_client(const ClaimPtr& claiming, std::uint64_t read_at) {
   const KeyedIndex::Entry* entry = table_.entry_of(claiming->claim.client_id);
   const std::uint64_t epoch = claiming->checked_epoch = entry->version.epoch;
@@ -264,7 +268,11 @@ void SessionStore::look_at_client(const ClaimPtr& claiming, std::uint64_t read_a
   const auto is_after = [entry](std::uint64_t time) {
     return entry->version.nonce > nonce_of_claim(time + kSimultaneous, {}, 0);
   };
-  if (has_overtaken && is_after(claiming->claim.came_at) && !is_after(shard_.wall_time()))
+  const std::uint64_t came_by = record_of(entry).came_by;
+  const bool is_earlier =
+      came_by != 0 && came_by <= table_.log->leaders_time_at(claiming->came_at_uptime);
+  if (has_overtaken && !is_earlier && is_after(claiming->claim.came_at) &&
+      !is_after(shard_.wall_time()))
     return claiming->answer(std::nullopt);
   const auto go_on = table_.if_alive([this, claiming, read_at] { decide(claiming, read_at); });
   claiming->claim.look_at_client(shard_.back_here<Claimant>([=](Claimant client) {

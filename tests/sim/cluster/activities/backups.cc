@@ -203,7 +203,12 @@ void back_up_and_restore(World& world, Dice& dice) {
   const Spares spares = start_spares(world, dice, node, backup);
   check_spares(world, spares,
                queues_in_backup(world, is_of_cluster ? nullptr : &node, listing, began), began);
-  if (meter) meter->go_on_at(*spares.back());
+  if (meter) {
+    // The backup may have caught a limit that another step has set for a while.
+    for (const char* limit : {"max-stored-bytes", "max-publish-rate"})
+      spares.back()->request("DELETE", fmt::format("/api/vhost-limits/%2F/{}", limit));
+    meter->go_on_at(*spares.back());
+  }
   for (Node* spare : spares) spare->stop();
 }
 

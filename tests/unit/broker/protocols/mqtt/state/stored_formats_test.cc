@@ -89,7 +89,7 @@ const std::string kSession =
     kSessionOf040 + bytes(
                         "01 0D"        // The seeds of repeated messages.
                         "0E 01 01 72"  // The lost ids.
-                        "01 0F");      // The doubt and the token of each incoming message.
+                        "01 0F 0f");   // The doubt and the token of each incoming message.
 
 TEST(SessionRecordFormat, HasEveryFieldInItsPlace) {
   const SessionRecord record{
@@ -114,14 +114,15 @@ TEST(SessionRecordFormat, HasEveryFieldInItsPlace) {
       .is_imported = true,
       .due_retained = {{"f", "g"}},
       .repeated = {13},
-      .lost_ids = {14, true, "r"}};
+      .lost_ids = {14, true, "r"},
+      .came_by = 15};
   EXPECT_EQ(record.encode(), kSession);
   EXPECT_EQ(SessionRecord::decode(kSession).value_or(SessionRecord{}).encode(), kSession);
 }
 
 TEST(SessionRecordFormat, ARecordOfTheLastReleaseIsReadWhole) {
   EXPECT_EQ(SessionRecord::decode(kSessionOf040).value_or(SessionRecord{}).encode(),
-            kSessionOf040 + std::string(6, 0));
+            kSessionOf040 + std::string(7, 0));
 }
 
 TEST(SessionRecordFormat, TheFieldsOfALaterReleaseAreSkipped) {
