@@ -89,7 +89,8 @@ const std::string kSession =
     kSessionOf040 + bytes(
                         "01 0D"        // The seeds of repeated messages.
                         "0E 01 01 72"  // The lost ids.
-                        "01 0F 0f");   // The doubt and the token of each incoming message.
+                        "01 0F "       // The doubt and the token of each incoming message.
+                        "0F");         // The time of the CONNECT.
 
 TEST(SessionRecordFormat, HasEveryFieldInItsPlace) {
   const SessionRecord record{
