@@ -73,8 +73,11 @@ inline QueuePosition QueueCore::append(MessageLane& to, Level level, MessageRef&
                                        bool tracked, const MessageFacts& facts) {
   const QueuePosition place = to.append(std::move(message), tracked, facts);
   if (!consumers_.empty()) dispatch();
-  if (limit_.is_set() || is_timed()) [[unlikely]]
+  if (limit_.is_set() || is_timed()) [[unlikely]] {
+    if (facts.time != 0 && consumers_await_disk())
+      kept_waiting_from_ = std::min(kept_waiting_from_, facts.time);
     drop_what_may_not_stay();
+  }
   return at_level(level, place);
 }
 
@@ -131,13 +134,20 @@ void QueueCore::drop_what_may_not_stay() {
   if (quorum_) shorten();
 }
 
-bool QueueCore::is_full_for(std::size_t body_bytes) const {
+// Had the budget not evicted this short queue, its consumers would have got messages by now. That
+// must not make other messages expire or exceed a length limit.
+bool QueueCore::consumers_await_disk() {
+  constexpr std::uint64_t kShort = 1024;
+  return !stopped_ && lanes_.is_stalled() && ready_count() <= kShort && beyond_credit(1) == 0;
+}
+
+bool QueueCore::is_full_for(std::size_t body_bytes) {
   const LengthLimit::Amount& under_way = limit_.under_way();
   const std::uint64_t count = ready_count() + under_way.count;
   const std::uint64_t bytes = ready_bytes() + under_way.bytes;
   if (!limit_.is_full_for({count, bytes}, body_bytes)) return false;
   // In a replicated queue, ready messages may only be waiting for the horizon.
-  if (under_way.count == 0 && !lanes_.leaves_in_two_steps()) return true;
+  if (under_way.count == 0 && !lanes_.leaves_in_two_steps() && !consumers_await_disk()) return true;
   const std::uint64_t left = beyond_credit(count);
   return left == count || limit_.is_full_for({left, bytes / count * left}, body_bytes);
 }
@@ -179,9 +189,18 @@ void QueueCore::refuse(MessageRef message) {
 // ---- messages out ----
 
 void QueueCore::lane_has_more() {
+  constexpr std::uint64_t kLongestRead = 1000;  // Milliseconds.
   finish_deaths();
-  dispatch();
+  dispatch_as_of(std::max(kept_waiting_from_, clock_.now() - std::min(clock_.now(), kLongestRead)));
+  if (!consumers_await_disk()) kept_waiting_from_ = UINT64_MAX;
   if (limit_.is_set()) shorten();
+}
+
+void QueueCore::dispatch_as_of(std::uint64_t time) {
+  const std::uint64_t now = clock_.now();
+  clock_.assume(std::min(now, time));
+  dispatch();
+  clock_.assume(now);
 }
 
 void QueueCore::dispatch() {
@@ -461,10 +480,9 @@ void QueueCore::stop_or_go_on() {
 void QueueCore::lead_as_of(std::uint64_t time) {
   if (std::exchange(leads_, true)) return;
   stop_or_go_on();
-  const std::uint64_t now = clock_.now();
-  clock_.assume(std::min(now, time - 1));  // For a TTL of 0.
-  dispatch();  // Messages that have arrived meanwhile go to consumers before a length limit counts.
-  clock_.assume(now);
+  // Messages that have arrived meanwhile go to consumers before a length limit or a TTL of 0
+  // counts.
+  dispatch_as_of(time - 1);
   if (!idle_) serve_again();
 }
 

@@ -105,7 +105,7 @@ class QueueCore final : private LaneOwner {
   void go_on_with(const ConsumerKey& consumer) { consumers_.make_active(consumer); }
 
   // Must a message with such a body be refused (overflow reject-publish)?
-  bool refuses(std::size_t body_bytes) const {
+  bool refuses(std::size_t body_bytes) {
     return limit_.refuses_publishes() && is_full_for(body_bytes);
   }
   // Whether such a body would make the queue drop a message from its head.
@@ -252,6 +252,7 @@ class QueueCore final : private LaneOwner {
                        const MessageFacts& facts);
   void lane_has_more() override;
   void dispatch();
+  void dispatch_as_of(std::uint64_t time);
   void deliver_next(MessageLane& lane, ConsumerTable::Ring& ring);
   void deliver_batch(MessageLane& lane, ConsumerTable::Index index, std::uint64_t bytes);
   MessageLane* first_due();
@@ -262,7 +263,8 @@ class QueueCore final : private LaneOwner {
   void die_now(MessageLane& lane, QueuePosition place, Entry& entry, DeathReason reason);
   void finish_deaths();
   void set_delayed(Entry& entry);
-  bool is_full_for(std::size_t body_bytes) const;
+  bool is_full_for(std::size_t body_bytes);
+  bool consumers_await_disk();
   std::uint64_t beyond_credit(std::uint64_t count) const;
   bool drop_paged();
   void shorten();
@@ -291,6 +293,8 @@ class QueueCore final : private LaneOwner {
   std::int64_t delivery_limit_ = -1;
   std::uint64_t dead_ = 0;                 // kept until release_dead()
   std::optional<QueuePosition> arriving_;  // During place().
+  // The earliest expiry among the messages that have arrived while consumers awaited the disk.
+  std::uint64_t kept_waiting_from_ = UINT64_MAX;
 
   LaneSet lanes_;
   ConsumerTable consumers_;

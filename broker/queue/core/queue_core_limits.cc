@@ -216,7 +216,7 @@ void QueueCore::shorten() {
 }
 
 bool QueueCore::drop_paged() {
-  if (settings_->dead_letter_exchange) return false;
+  if (settings_->dead_letter_exchange || consumers_await_disk()) return false;
   MessageLane* stalled = nullptr;
   lanes_.for_each([&stalled](Level, MessageLane& lane) {
     if ((!stalled || lane.has_returned()) && lane.is_stalled()) stalled = &lane;

@@ -404,6 +404,26 @@ TEST_F(QueuePagesTest, ConsumersGetWhatStandsBehindADamagedChunk) {
   EXPECT_EQ(delivered_, 1u);
 }
 
+TEST_F(QueuePagesTest, ATtlOfZeroReachesAConsumerThatWaitsForAnEvictedMessage) {
+  core_.publish(message(10), true);
+  pages_.evict_fresh(false, 0, [] { return true; });
+  finish_writes();
+  auto settings = std::make_shared<QueueSettings>();
+  settings->message_ttl = 0;
+  core_.change_settings(settings);
+  admits_ = true;
+  core_.subscribe({}, {.no_ack = true});
+  core_.resume({});
+  core_.set_time(5000);
+  core_.publish(message(10), true);
+  pages_.wake();
+  pages_.read_ahead();
+  core_.set_time(5020);
+  finish_reads();
+  pages_.read_ahead();
+  EXPECT_EQ(delivered_, 2U);
+}
+
 // A hole in a chunk says that its message has left, whatever becomes of the transaction.
 TEST_F(QueuePagesTest, NoChunkIsWrittenAroundWhatLeavesInAnOpenTransaction) {
   for (int n = 0; n != 10; ++n) core_.publish(message(10), true);
