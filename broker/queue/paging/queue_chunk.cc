@@ -1,5 +1,7 @@
 #include "broker/queue/paging/queue_chunk.h"
 
+#include <cassert>
+
 namespace coney {
 
 // If a copy cannot be written, the chunk stays in place, and the file is offered again later.
@@ -10,6 +12,7 @@ bool QueueChunk::written(const StorageResult<ChunkRef>& place) {
     old_place_ = std::exchange(place_, LiveChunk(*place));
     return true;
   }
+  assert(bytes_);  // Each write is answered once.
   failed_ = !place;
   if (!place) return false;
   place_ = LiveChunk(*place);

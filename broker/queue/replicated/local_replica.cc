@@ -37,7 +37,7 @@ std::optional<ReplicaReport> LocalReplica::report() const {
 }
 
 void LocalReplica::make(std::uint64_t bootstrap_count) {
-  assert(!queue());
+  assert(!queue() && !former_);
   current_ = make_(settings_, {&links_, nodes_, bootstrap_count});
 }
 
@@ -67,14 +67,13 @@ void LocalReplica::change_nodes(std::vector<MemberId> nodes, std::uint64_t boots
 void LocalReplica::join_if_wanted() {
   if (queue() || proxy_.is_being_deleted() || until_resigned_ != 0 || !is_wanted()) return;
   QueueHost& host = proxy_.host();
-  if (former_ && host.uptime() < left_at_ + kBetweenReplicas) {
-    return host.wake_queue_at_uptime(proxy_.id(), left_at_ + kBetweenReplicas);
+  if (left_at_ && host.uptime() < *left_at_ + kBetweenReplicas) {
+    return host.wake_queue_at_uptime(proxy_.id(), *left_at_ + kBetweenReplicas);
   }
-  if (former_) proxy_.journal().abandon_requests(proxy_.id());
   make(0);
   if (!is_ready_) return;
   std::vector<RecoveredLane> nothing;
-  former_ ? queue()->restore(nothing, blank_group()) : queue()->bootstrap();
+  left_at_ ? queue()->restore(nothing, blank_group()) : queue()->bootstrap();
 }
 
 void LocalReplica::leave() {
@@ -104,13 +103,15 @@ void LocalReplica::visit_tenants(const std::function<void(DiskTenant&)>& visit) 
 void LocalReplica::logged(bool durable) {
   if (queue()) return queue()->disk().logged(durable);
   if (until_resigned_ == 0 || --until_resigned_ != 0) return;
-  former_->retire();
+  std::exchange(former_, nullptr)->retire();
+  proxy_.journal().abandon_requests(proxy_.id());
   join_if_wanted();
 }
 
 void LocalReplica::chunk_written(QueueLevel level, ChunkNumber number,
                                  StorageResult<ChunkRef> place) {
-  if (queue()) queue()->disk().chunk_written(level, number, std::move(place));
+  if (queue()) return queue()->disk().chunk_written(level, number, std::move(place));
+  if (place) LiveChunk(*place).release_rest();
 }
 
 void LocalReplica::chunk_read(QueueLevel level, ChunkNumber number,

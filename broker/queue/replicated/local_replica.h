@@ -61,10 +61,11 @@ class LocalReplica final : public StoredQueue {
   std::vector<MemberId> nodes_;
   const MakeReplicaQueue make_;
   ReplicaQueue current_;
-  // A discarded replica, for which the disk may still have answers.
+  // A discarded replica, until the log has its resignation. It must not outlive that, because it
+  // would go on evicting, and its successor would take those chunks for its own.
   std::unique_ptr<Queue> former_;
-  std::uint64_t left_at_ = 0;       // Milliseconds of QueueHost::uptime().
-  std::size_t until_resigned_ = 0;  // former_ is retired after this many answers of the log.
+  std::optional<std::uint64_t> left_at_;  // Milliseconds of QueueHost::uptime().
+  std::size_t until_resigned_ = 0;        // former_ is retired after this many answers of the log.
   bool is_ready_;
 };
 

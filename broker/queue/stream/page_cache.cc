@@ -30,6 +30,15 @@ void PageCache::put(QueueId queue, ChunkNumber number, StreamPagePtr page) {
   while (bytes_ > most_bytes_ && pages_.size() > 1) drop_last();
 }
 
+void PageCache::forget(QueueId queue) {
+  pages_.remove_if([&](const Held& held) {
+    if (held.key.queue != queue) return false;
+    bytes_ -= held.bytes;
+    places_.erase(held.key);
+    return true;
+  });
+}
+
 void PageCache::age() {
   while (!pages_.empty() && pages_.back().used != age_) drop_last();
   ++age_;

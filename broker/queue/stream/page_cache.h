@@ -24,6 +24,8 @@ class PageCache {
   bool has(QueueId queue, ChunkNumber number) const;
   // The newest one stays, however large.
   void put(QueueId queue, ChunkNumber number, StreamPagePtr page);
+  // A new replica of the stream uses the same numbers for other pages.
+  void forget(QueueId queue);
   // What was not used since the last call goes.
   void age();
   void shrink_to(std::size_t bytes) {

@@ -185,6 +185,7 @@ void StreamStorage::deleted() {
   for (Stored& stored : chunks_) stored.chunk.release();
   first_number_ += chunks_.size();
   chunks_.clear();
+  pages_.forget(id_);
 }
 
 void StreamStorage::written(ChunkNumber number, StorageResult<ChunkRef> place) {

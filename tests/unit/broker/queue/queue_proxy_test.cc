@@ -509,6 +509,16 @@ TEST_F(QueueProxyTest, ALeaderThatWasPausedDoesNotShowItsOutdatedMessages) {
   EXPECT_EQ(shown, 1U);
 }
 
+TEST_F(QueueProxyTest, ADiscardedReplicaIsGoneBeforeItsSuccessorCanWriteChunks) {
+  publish(1, "a");
+  run();
+  ASSERT_FALSE(node(3).newest_settings.expired());
+  for (std::size_t n = 1; n <= 3; ++n)
+    node(n).queue->change_nodes({test::member(1), test::member(2)}, 0);
+  wait(10'000);
+  EXPECT_TRUE(node(3).newest_settings.expired());
+}
+
 TEST_F(QueueProxyTest, AFormerLeaderLeavesBrowsingToTheNextOne) {
   set_reachable(1, false);
   wait(4000);
