@@ -23,7 +23,7 @@ struct Upstream {
 // Those of this component; what an earlier version has kept unchecked may be unusable.
 std::map<std::string, amqp::Value> parameters_of(const Vhost& vhost, std::string_view component) {
   std::map<std::string, amqp::Value> values;
-  for (const auto& [key, record] : vhost.parameters) {
+  for (const auto& [key, record] : *vhost.parameters) {
     if (key.first == component && !check_parameter(*record))
       values[key.second] = parameter_value_of(*record);
   }
@@ -90,20 +90,20 @@ class Planner {
       add({.vhost = vhost.record->name,
            .name = name,
            .definition = *value.as_table(),
-           .parameter = vhost.parameters.at({"shovel", name})});
+           .parameter = vhost.parameters->at({"shovel", name})});
     }
   }
 
   void add_links(const Vhost& vhost) {
     upstreams_.clear();
-    for (const CompiledPolicy& policy : vhost.policies.user) {
+    for (const CompiledPolicy& policy : vhost.policies->user) {
       auto upstreams = upstreams_of(vhost, *policy.record());
       if (!upstreams.empty()) upstreams_[policy.record().get()] = std::move(upstreams);
     }
     if (upstreams_.empty()) return;
     plans.federates = true;
     for (const auto& [name, exchange] : vhost.exchanges) {
-      const PolicyRecord* policy = vhost.policies.user.match_exchange(name);
+      const PolicyRecord* policy = vhost.policies->user.match_exchange(name);
       if (!upstreams_.contains(policy) || exchange->is_default() || exchange->record->internal)
         continue;
       BridgePlan plan{.kind = BridgeKind::kExchangeLink, .exchange = exchange->record};
@@ -111,7 +111,7 @@ class Planner {
       add_links(*policy, std::move(plan));
     }
     for (const auto& [name, queue] : vhost.queues) {
-      const PolicyRecord* policy = vhost.policies.user.match_queue(name, queue->settings->type);
+      const PolicyRecord* policy = vhost.policies->user.match_queue(name, queue->settings->type);
       const bool may = queue->id.valid() && queue->settings->type != QueueType::kStream &&
                        !queue->record->exclusive &&
                        !queue->record->arguments.find("x-internal-purpose");

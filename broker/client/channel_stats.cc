@@ -84,12 +84,5 @@ void ChannelStats::tell_unroutable() {
   }
 }
 
-const std::shared_ptr<ExchangeCounters>& counters_of(Exchange& exchange) {
-  if (!exchange.counters) {
-    exchange.counters = std::make_shared<ExchangeCounters>();
-    exchange.counters->record = exchange.record;
-  }
-  return exchange.counters;
-}
 
 }  // namespace coney

@@ -79,7 +79,5 @@ class ChannelStats {
   UnroutableNotes unroutable_;
 };
 
-// Of this shard, made for the first message that is published there.
-const std::shared_ptr<ExchangeCounters>& counters_of(Exchange& exchange);
 
 }  // namespace coney

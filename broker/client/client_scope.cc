@@ -12,8 +12,8 @@
 namespace coney {
 
 // A vhost takes its connections with it.
-Vhost& ClientScope::vhost() {
-  Vhost* vhost = catalog().find_vhost(vhost_name());
+const Vhost& ClientScope::vhost() {
+  const Vhost* vhost = catalog().find_vhost(vhost_name());
   assert(vhost);
   return *vhost;
 }
@@ -45,8 +45,8 @@ void ClientScope::authorise(const std::function<void()>& step) {
 
 // ---- lookups ----
 
-CatalogQueue* ClientScope::find_queue(std::string_view name) {
-  CatalogQueue* queue = vhost().find_queue(name);
+const CatalogQueue* ClientScope::find_queue(std::string_view name) {
+  const CatalogQueue* queue = vhost().find_queue(name);
   if (!queue) {
     fail_without_queue(name);
   } else if (queue->owner.valid() && queue->owner != connection_.id()) {
@@ -59,7 +59,7 @@ CatalogQueue* ClientScope::find_queue(std::string_view name) {
   return nullptr;
 }
 
-CatalogQueue* ClientScope::find_readable_queue(std::string_view name) {
+const CatalogQueue* ClientScope::find_readable_queue(std::string_view name) {
   const Question reads = queue_question(vhost_name(), Access::kRead, name);
   return passes(check_access(*this, reads)) ? find_queue(name) : nullptr;
 }

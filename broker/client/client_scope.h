@@ -28,14 +28,14 @@ class ClientScope final : public Requester {
   ChannelNumber channel() const { return number_; }
   ChannelId id() const { return {connection_.id(), number_}; }
   const std::string& vhost_name() const { return connection_.identity().vhost; }
-  Vhost& vhost();
+  const Vhost& vhost();
   ChannelRights& rights() { return rights_; }
   ClientConnection& connection() { return connection_; }
   ClientRequests& requests() { return connection_.requests(); }
   Shard& shard() { return connection_.shard(); }
 
   // ---- Requester ----
-  Catalog& catalog() const override { return connection_.shard().catalog(); }
+  RoutingCatalog& catalog() const override { return connection_.shard().catalog(); }
   const Config& config() const override { return connection_.shard().config(); }
   const std::string& user() const override { return connection_.identity().user; }
   const Principal& principal() const override { return connection_.identity().principal; }
@@ -69,9 +69,9 @@ class ClientScope final : public Requester {
 
   // ---- lookups; they tell the client and return null if they fail ----
   // A queue that is exclusive to another connection, or cannot be reached, is refused.
-  CatalogQueue* find_queue(std::string_view name);
+  const CatalogQueue* find_queue(std::string_view name);
   // The same of a queue that the client must have the permission to read.
-  CatalogQueue* find_readable_queue(std::string_view name);
+  const CatalogQueue* find_readable_queue(std::string_view name);
   void fail_without_queue(std::string_view name);
   // These fail the request and return false if the node cannot spare the memory.
   bool keep(TransactionShare& transaction, std::size_t bytes);

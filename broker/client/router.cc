@@ -34,7 +34,7 @@ bool Router::route_permitted(const Envelope& envelope) {
   if (!is_permitted(envelope)) return false;
   const bool by_keys =
       find_queues(*permitted_.vhost, *permitted_.exchange, {&envelope.routing_key, 1}, envelope);
-  const std::shared_ptr<ExchangeCounters>& counters = permitted_.exchange->counters;
+  const std::shared_ptr<ExchangeCounters>& counters = permitted_.counters;
   if (counters != route_.exchange || routed_ != route_.queues) {
     end_batch();
     take_route(counters);
@@ -47,7 +47,7 @@ bool Router::route_permitted(const Envelope& envelope) {
 bool Router::find_queues(const Vhost& vhost, const Exchange& exchange,
                          std::span<const std::string_view> keys, const Envelope& envelope) {
   const amqp::PropertyList& properties = *envelope.properties;
-  Catalog& catalog = client_.catalog();
+  RoutingCatalog& catalog = client_.catalog();
   const bool by_keys = catalog.route(vhost, exchange,
                                      {.keys = keys,
                                       .headers = properties.headers.value_or(std::string_view{}),
@@ -97,22 +97,22 @@ std::vector<DirectReplyAddress> requesters_among(std::span<const std::string_vie
 void Router::publish(const Envelope& envelope, const std::function<MessageRef()>& take_message) {
   end_batch();
   std::vector<std::string_view> keys{envelope.routing_key};
-  Exchange* const found = client_.vhost().find_exchange(envelope.exchange);
+  const Exchange* const found = client_.vhost().find_exchange(envelope.exchange);
   if (!client_.passes(check(envelope, found, keys))) return;
-  Exchange& exchange = *found;
+  const Exchange& exchange = *found;
   std::vector<DirectReplyAddress> requesters;
   if (exchange.is_default())
     requesters = requesters_among(keys, client_.shard().server().cluster.self);
-  Catalog& catalog = client_.catalog();
+  RoutingCatalog& catalog = client_.catalog();
   const Vhost& vhost = client_.vhost();
   const bool by_keys = find_queues(vhost, exchange, keys, envelope);
-  take_route(counters_of(exchange));
+  take_route(route_.exchange && route_.exchange->record == exchange.record ? route_.exchange : catalog.counters_of(exchange));
   // Only what depends on exchange and key alone may be kept.
   const bool tracing = catalog.tracing() && vhost.tracing;
   const bool stays = by_keys && requesters.empty() && envelope.is_plain && !tracing;
   route_.version = stays ? catalog.version() : 0;
   if (!tracing && (permitted_.version != catalog.version() || permitted_.exchange != &exchange)) {
-    permitted_ = {catalog.version(), &vhost, &exchange, restricts_keys(client_, *exchange.record)};
+    permitted_ = {catalog.version(), &vhost, &exchange, restricts_keys(client_, *exchange.record), route_.exchange};
   }
   MessageRef message = take_message();
   if (const auto& expiration = envelope.properties->expiration)

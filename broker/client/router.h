@@ -150,8 +150,9 @@ class Router {
   struct Permitted {
     std::uint64_t version = 0;
     const Vhost* vhost = nullptr;
-    Exchange* exchange = nullptr;
+    const Exchange* exchange = nullptr;
     bool checks_keys = false;  // Otherwise, any routing key is allowed.
+std::shared_ptr<ExchangeCounters> counters;
   };
 
   bool is_permitted(const Envelope& envelope);

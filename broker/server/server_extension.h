@@ -6,8 +6,8 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include "broker/topology/catalog.h"
 
-#include "broker/topology/change.h"
 
 namespace coney {
 
@@ -26,7 +26,7 @@ class ServerExtension {
   // All that changes in the topology, in order, from what is loaded at the start on. Called by the
   // main thread before start(), by the topology thread afterwards; must not wait. Who submitted the
   // command is answered after this.
-  virtual void apply(std::shared_ptr<const Changes> changes) = 0;
+  virtual void apply(const CatalogUpdatePtr& update) = 0;
 
   // Who wants what the shards count; null: not this extension. Lives until the server has stopped.
   virtual StatsReceiver* stats_receiver() { return nullptr; }

@@ -30,7 +30,7 @@ namespace fs = std::filesystem;
 // Of a topology that is thrown away.
 class NoShards final : public TopologySink {
  public:
-  void publish(std::shared_ptr<const Changes>) override {}
+  void publish(const CatalogUpdatePtr&) override {}
   void answer(ConnectionId, TopologyAnswer) override {}
   void retire(QueueId) override {}
 };

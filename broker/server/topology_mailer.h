@@ -21,7 +21,7 @@ class TopologyMailer final : public TopologySink {
                  const std::vector<std::unique_ptr<ServerExtension>>& extensions)
       : context_(context), bridges_(bridges), extensions_(extensions) {}
 
-  void publish(std::shared_ptr<const Changes> changes) override;
+  void publish(const CatalogUpdatePtr& update) override;
   void announce(const std::vector<BrokerEvent>& events) override;
   void audit(AuditEvent&& event) override { context_.audit(std::move(event)); }
   void answer(ConnectionId to, TopologyAnswer answer) override;
@@ -34,7 +34,8 @@ class TopologyMailer final : public TopologySink {
   const ServerContext& context_;
   Bridges& bridges_;
   const std::vector<std::unique_ptr<ServerExtension>>& extensions_;
-  std::vector<Mail> batch_;  // It is empty between calls, and keeps its memory.
+  Catalog published_;
+std::vector<Mail> batch_;  // It is empty between calls, and keeps its memory.
 };
 
 }  // namespace coney

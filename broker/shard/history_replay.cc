@@ -55,7 +55,7 @@ class HistoryReplay : public std::enable_shared_from_this<HistoryReplay> {
   }
 
   std::vector<const CatalogQueue*> destinations(const Message& message) {
-    Catalog& catalog = shard_.catalog();
+    RoutingCatalog& catalog = shard_.catalog();
     if (!catalog.has_binding(binding_)) return {};
     const Vhost& vhost = *catalog.find_vhost(binding_.vhost);
     if (binding_.destination_kind == DestinationKind::kQueue)

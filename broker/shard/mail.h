@@ -21,6 +21,7 @@
 #include "broker/queue/storage/storage_mail.h"
 #include "broker/topology/topology.h"
 #include "persistence/groups/payload.h"
+#include "broker/topology/catalog.h"
 
 namespace coney {
 
@@ -168,7 +169,9 @@ struct DirectReplyQueryMail {
 // ---- topology thread -> every shard ----
 
 struct ChangesMail {
-  std::shared_ptr<const Changes> changes;
+  CatalogUpdatePtr update;
+// Otherwise the shard only takes the new version, and may have skipped other such versions.
+bool concerns_shard = true;
 };
 struct TopologyAnswerMail {
   ConnectionId to;

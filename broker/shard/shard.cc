@@ -110,7 +110,8 @@ void Shard::stand_in() {
 void Shard::turn() {
   bytes_this_turn_ = 0;
   scan_work_ = 0;
-  loop_->run_tasks(now_);
+  if (inbox_.has_left_version()) drain_inbox();  // Timers route dead letters.
+loop_->run_tasks(now_);
   while (bytes_this_turn_ < kBytesPerTurn && loop_->serve_socket()) {
   }
   drain_inbox();
@@ -167,6 +168,10 @@ void Shard::deliver_mail(Mail&& mail) {
   std::vector<Mail> batch;
   batch.push_back(std::move(mail));
   deliver_mail(batch);
+}
+
+void Shard::leave_version(const CatalogUpdatePtr& version) {
+if (inbox_.leave_version(version)) wake();
 }
 
 void Shard::deliver_task(std::function<void()> task) {

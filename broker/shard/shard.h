@@ -1,6 +1,6 @@
 #pragma once
 // One core's part of the broker: a thread with its event loop, its connections, its queues and its
-// copy of the catalog. Everything here belongs to that thread; other threads reach it through
+// version of the catalog. Everything here belongs to that thread; other threads reach it through
 // deliver_mail() alone.
 //
 // A turn of the loop: wait, handle what is ready, then flush: mail to the other shards first, bytes
@@ -56,7 +56,9 @@ class Shard final : public QueueHost {
   // Appends a batch to the inbox (and empties `batch`), wakes the loop if it may sleep.
   void deliver_mail(std::vector<Mail>& batch);
   void deliver_mail(Mail&& mail);
-  void start();  // the thread
+  // For a version of the catalog whose changes do not concern this shard, which sleeps on.
+void leave_version(const CatalogUpdatePtr& version);
+void start();  // the thread
   void join();   // after a ShutDownMail, when the last connection is gone or the grace is over
   // On this shard's thread, behind the mail that is there.
   void deliver_task(std::function<void()> task);

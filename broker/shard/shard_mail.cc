@@ -171,7 +171,7 @@ struct Shard::MailHandler {
 
   // ---- for the shard ----
 
-  void operator()(ChangesMail& mail) { shard.queues().apply(*mail.changes); }
+  void operator()(ChangesMail& mail) { shard.queues().apply(*mail.update); }
   void operator()(QueueRetiredMail& mail) { shard.queues().retire(mail.queue); }
   void operator()(LogNewsMail& mail) { shard.storage_->handle(mail); }
   void operator()(ChunkWrittenMail& mail) { shard.storage_->handle(mail); }

@@ -11,6 +11,7 @@
 #include "broker/shard/shard_requests.h"
 #include "broker/shard/shard_stats.h"
 #include "broker/topology/vhost_quota.h"
+#include "broker/shard/concerned_shards.h"
 
 namespace coney {
 namespace {
@@ -43,20 +44,20 @@ void follow_quota(Shard& shard, const Change& change) {
 }
 
 bool deletes_stream(const Catalog& catalog, const Change& change) {
-  const auto* removed = std::get_if<QueueRemoved>(&change);
-  const Vhost* vhost = removed ? catalog.find_vhost(removed->vhost) : nullptr;
-  const CatalogQueue* queue = vhost ? vhost->find_queue(removed->name) : nullptr;
+  const CatalogQueue* queue = removed_queue(catalog, change);
   return queue && queue->record->type == "stream";
 }
 
 }  // namespace
 
-void ShardQueues::apply(const Changes& changes) {
-  bool has_deleted_stream = false;
-  for (const Change& change : changes) {
-    if (groups()) forget_groups(change);
-    has_deleted_stream = has_deleted_stream || deletes_stream(shard_.catalog(), change);
-    shard_.catalog().apply(change);
+// concerned_shards() has to name this shard for every change that has an effect here.
+void ShardQueues::apply(const CatalogUpdate& update) {
+const Catalog before = shard_.catalog();
+shard_.catalog().advance_to(update.catalog);
+bool has_deleted_stream = false;
+for (const Change& change : update.changes) {
+if (groups()) forget_groups(before, change);
+has_deleted_stream = has_deleted_stream || deletes_stream(before, change);
     if (index_of(shard_.id()) == 0) follow_quota(shard_, change);
     const bool is_of_node =
         std::holds_alternative<NodePut>(change) || std::holds_alternative<NodeRemoved>(change);
@@ -100,7 +101,11 @@ void ShardQueues::put_queue(const QueuePut& put) {
   QueueProxy* const proxy = made.get();
   Queue& queue = table_.put(proxy ? std::move(made) : factory.make_local(put));
   if (shard_.stats() && !put.from_disk && !put.has_moved) {
-    if (!proxy || is_first_member(shard_, put.members)) ++shard_.stats()->churn().queue_created;
+    const bool counts = !proxy || is_first_member(shard_, put.members);
+if (counts) ++shard_.stats()->churn().queue_created;
+// forget_groups() does not see a queue that has come and gone in one commit.
+if (counts && proxy && shard_.catalog().stored_id(put.record->vhost, put.record->name, put.id) != put.stored_id)
+++shard_.stats()->churn().queue_deleted;
     shard_.stats()->tell(QueueOpened{put.id});
   }
   if (put.from_disk && queue.logs()) {
@@ -117,16 +122,16 @@ void ShardQueues::put_queue(const QueuePut& put) {
 void ShardQueues::put_members(const QueueMembersPut& change) {
   const Vhost* vhost = shard_.catalog().find_vhost(change.vhost);
   const CatalogQueue* queue = vhost ? vhost->find_queue(change.name) : nullptr;
-  if (!queue) return;
-  if (queue->id.shard == shard_.id()) {
+  if (!queue || queue->id != change.id) return;  // A later change has removed it.
+if (queue->id.shard == shard_.id()) {
     put_queue({.record = queue->record,
                .id = queue->id,
                .stored_id = queue->stored_id,
                .settings = queue->settings,
                .home = queue->home,
                .has_moved = true,
-               .members = queue->members,
-               .bootstrap_count = queue->bootstrap_count});
+               .members = change.members,
+.bootstrap_count = change.bootstrap_count});
   } else if (shard_of_replicated(queue->stored_id, shard_.server().shards.size()) ==
              index_of(shard_.id())) {
     groups()->put_elsewhere(queue->stored_id, queue->id.shard);
@@ -158,19 +163,15 @@ void ShardQueues::replicate(QueueId id) {
 }
 
 // A replicated queue counts as deleted here, because retire() no longer knows its members.
-void ShardQueues::forget_groups(const Change& change) {
+void ShardQueues::forget_groups(const Catalog& before, const Change& change) {
   const auto forget = [this](const CatalogQueue& queue) {
     groups()->forget_elsewhere(queue.stored_id);
     if (shard_.stats() && groups()->find(queue.stored_id) && is_first_member(shard_, queue.members))
       ++shard_.stats()->churn().queue_deleted;
   };
-  if (const auto* gone = std::get_if<QueueRemoved>(&change)) {
-    const Vhost* vhost = shard_.catalog().find_vhost(gone->vhost);
-    const CatalogQueue* queue = vhost ? vhost->find_queue(gone->name) : nullptr;
-    if (queue) forget(*queue);
-  }
+  if (const CatalogQueue* queue = removed_queue(before, change)) forget(*queue);
   const auto* removed = std::get_if<VhostRemoved>(&change);
-  const Vhost* vhost = removed ? shard_.catalog().find_vhost(removed->name) : nullptr;
+  const Vhost* vhost = removed ? before.find_vhost(removed->name) : nullptr;
   if (!vhost) return;
   for (const auto& [name, queue] : vhost->queues) forget(*queue);
 }

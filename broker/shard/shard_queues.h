@@ -38,7 +38,7 @@ class ShardQueues final : public StorageHost {
   QueueTimers& timers() { return timers_; }
 
   // Applies the changes to the shard's catalog, its queues and its connections.
-  void apply(const Changes& changes);
+  void apply(const CatalogUpdate& update);
   void retire(QueueId id);
   void compact_some() { table_.compact_some(); }
   // Destroys all queues without retiring them, so their messages stay on disk.
@@ -73,7 +73,7 @@ class ShardQueues final : public StorageHost {
   void put_queue(const QueuePut& put);
   void put_members(const QueueMembersPut& change);
   void replicate(QueueId id);
-  void forget_groups(const Change& change);
+  void forget_groups(const Catalog& before, const Change& change);
   void scan();
 
   Shard& shard_;

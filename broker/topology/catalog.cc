@@ -8,9 +8,15 @@ namespace coney {
 namespace {
 
 template <typename T>
-T* find_in(const ByName<std::unique_ptr<T>>& map, std::string_view name) {
-  auto found = map.find(name);
-  return found == map.end() ? nullptr : found->second.get();
+const T* find_in(const TextMap<Shared<T>>& map, std::string_view name) {
+const Shared<T>* found = map.find(name);
+return found ? found->get() : nullptr;
+}
+
+template <typename T>
+T* edit_in(TextMap<Shared<T>>& map, std::string_view name) {
+Shared<T>* found = map.edit_known(name);
+return found ? &found->edit() : nullptr;
 }
 
 void append_text(std::string& out, std::string_view text) {
@@ -35,21 +41,6 @@ std::unique_ptr<BindingIndex> make_index(const ExchangeRecord& record) {
   return type ? type->make_index(record.arguments) : nullptr;
 }
 
-// Where a binding leads, as the index and the destination know it.
-struct BindingTarget {
-  DestinationIndex index = 0;
-  BindingSet* incoming = nullptr;  // null: there is no such destination
-};
-
-BindingTarget target_of(const Vhost& vhost, const BindingRecord& binding) {
-  if (binding.destination_kind == DestinationKind::kQueue) {
-    CatalogQueue* queue = vhost.find_queue(binding.destination);
-    return queue ? BindingTarget{queue->destination, &queue->incoming} : BindingTarget{};
-  }
-  Exchange* exchange = vhost.find_exchange(binding.destination);
-  return exchange ? BindingTarget{exchange->destination, &exchange->incoming} : BindingTarget{};
-}
-
 }  // namespace
 
 std::string binding_identity(const BindingRecord& binding) {
@@ -63,20 +54,22 @@ std::string binding_identity(const BindingRecord& binding) {
   return identity;
 }
 
-Exchange* Vhost::find_exchange(std::string_view name) const {
+const Exchange* Vhost::find_exchange(std::string_view name) const {
   return find_in(exchanges, name);
 }
 
-CatalogQueue* Vhost::find_queue(std::string_view name) const {
+const CatalogQueue* Vhost::find_queue(std::string_view name) const {
   return find_in(queues, name);
 }
 
-CatalogQueue* Vhost::find_queue(QueuePurpose purpose, std::string_view exchange) const {
-  CatalogQueue* queue = find_queue(queue_of_exchange(purpose, exchange));
+const CatalogQueue* Vhost::find_queue(QueuePurpose purpose, std::string_view exchange) const {
+  const CatalogQueue* queue = find_queue(queue_of_exchange(purpose, exchange));
   return queue && queue->is_of_exchange() ? queue : nullptr;
 }
 
 Catalog::Catalog() = default;
+Catalog::Catalog(const Catalog& other) = default;
+Catalog& Catalog::operator=(const Catalog& other) = default;
 Catalog::~Catalog() = default;
 
 void Catalog::apply(const Change& change) {
@@ -84,31 +77,31 @@ void Catalog::apply(const Change& change) {
   std::visit([this](const auto& one) { put(one); }, change);
 }
 
-Vhost* Catalog::find_vhost(std::string_view name) const {
+const Vhost* Catalog::find_vhost(std::string_view name) const {
   return find_in(vhosts_, name);
 }
 
 const User* Catalog::find_user(std::string_view name) const {
-  auto found = users_.find(name);
-  return found == users_.end() ? nullptr : &found->second;
+  return users_.find(name);
 }
 
 std::shared_ptr<const PermissionRecord> Catalog::find_permission(std::string_view user,
                                                                  std::string_view vhost) const {
   const User* found = find_user(user);
-  if (!found) return nullptr;
-  auto entry = found->permissions.find(vhost);
-  return entry == found->permissions.end() ? nullptr : entry->second.record;
+  const Permissions* entry = found ? found->permissions.find(vhost) : nullptr;
+return entry ? entry->record : nullptr;
 }
 
 std::shared_ptr<const TopicPermissionRecord> Catalog::find_topic_permission(
     std::string_view user, std::string_view vhost, std::string_view exchange) const {
-  const User* found = find_user(user);
-  if (!found) return nullptr;
-  auto in_vhost = found->topic_permissions.find(vhost);
-  if (in_vhost == found->topic_permissions.end()) return nullptr;
-  auto entry = in_vhost->second.find(exchange);
-  return entry == in_vhost->second.end() ? nullptr : entry->second.record;
+  const TopicPermissions* entry = topic_permissions(user, vhost, exchange);
+return entry ? entry->record : nullptr;
+}
+
+const TopicPermissions* Catalog::topic_permissions(std::string_view user, std::string_view vhost, std::string_view exchange) const {
+const User* found = find_user(user);
+const auto* in_vhost = found ? found->topic_permissions.find(vhost) : nullptr;
+return in_vhost ? in_vhost->find(exchange) : nullptr;
 }
 
 bool Catalog::has_access(std::string_view user, std::string_view vhost) const {
@@ -119,10 +112,9 @@ bool Catalog::has_access(std::string_view user, std::string_view vhost) const {
 bool Catalog::allowed(std::string_view user, std::string_view vhost, Access access,
                       std::string_view resource) const {
   const User* found = find_user(user);
-  if (!found) return false;
-  auto entry = found->permissions.find(vhost);
-  if (entry == found->permissions.end()) return false;
-  const Permissions& permissions = entry->second;
+  const Permissions* entry = found ? found->permissions.find(vhost) : nullptr;
+if (!entry) return false;
+const Permissions& permissions = *entry;
   const auto& pattern = access == Access::kConfigure ? permissions.configure
                         : access == Access::kWrite   ? permissions.write
                                                      : permissions.read;
@@ -132,27 +124,47 @@ bool Catalog::allowed(std::string_view user, std::string_view vhost, Access acce
 bool Catalog::topic_allowed(const TopicUser& user, std::string_view vhost,
                             std::string_view exchange, Access access,
                             std::string_view routing_key) const {
-  const User* found = find_user(user.name);
-  if (!found) return true;
-  auto in_vhost = found->topic_permissions.find(vhost);
-  if (in_vhost == found->topic_permissions.end()) return true;
-  auto entry = in_vhost->second.find(exchange);
-  if (entry == in_vhost->second.end()) return true;
-  const TopicPattern& pattern = access == Access::kRead ? entry->second.read : entry->second.write;
+  const TopicPermissions* entry = topic_permissions(user.name, vhost, exchange);
+if (!entry) return true;
+const TopicPattern& pattern = access == Access::kRead ? entry->read : entry->write;
   return pattern.matches(routing_key, user.client_id);
 }
 
 const Outgoing* Catalog::find_binding(const BindingRecord& binding) const {
   const Vhost* vhost = find_vhost(binding.vhost);
   const Exchange* source = vhost ? vhost->find_exchange(binding.source) : nullptr;
-  if (!source) return nullptr;
-  const auto found = source->outgoing.find(&binding);
-  return found == source->outgoing.end() ? nullptr : &found->second;
+  return source ? source->outgoing.find(&binding) : nullptr;
+}
+
+Vhost* Catalog::edit_vhost(std::string_view name) {
+return edit_in(vhosts_, name);
+}
+
+Exchange* Catalog::edit_exchange(std::string_view vhost, std::string_view name) {
+Vhost* const in = edit_vhost(vhost);
+Exchange* const exchange = in ? edit_in(in->exchanges, name) : nullptr;
+if (exchange) destinations_.edit(exchange->destination).exchange = exchange;
+return exchange;
+}
+
+CatalogQueue* Catalog::edit_queue(std::string_view vhost, std::string_view name) {
+Vhost* const in = edit_vhost(vhost);
+CatalogQueue* const queue = in ? edit_in(in->queues, name) : nullptr;
+if (queue) destinations_.edit(queue->destination).queue = queue;
+return queue;
+}
+
+Catalog::BindingTarget Catalog::edit_target(const BindingRecord& binding) {
+if (binding.destination_kind == DestinationKind::kQueue) {
+CatalogQueue* queue = edit_queue(binding.vhost, binding.destination);
+return queue ? BindingTarget{queue->destination, &queue->incoming} : BindingTarget{};
+}
+Exchange* exchange = edit_exchange(binding.vhost, binding.destination);
+return exchange ? BindingTarget{exchange->destination, &exchange->incoming} : BindingTarget{};
 }
 
 void Catalog::put(const VhostPut& change) {
-  auto& vhost = vhosts_[change.record->name];
-  if (!vhost) vhost = std::make_unique<Vhost>();
+  Vhost* const vhost = &vhosts_.edit(change.record->name).edit();
   vhost->record = change.record;
   if (vhost->exchanges.contains(std::string_view())) return;
   ExchangeRecord nameless{.vhost = change.record->name, .type = "direct", .durable = true};
@@ -160,22 +172,22 @@ void Catalog::put(const VhostPut& change) {
 }
 
 void Catalog::put(const VhostRemoved& change) {
-  auto found = vhosts_.find(change.name);
-  if (found == vhosts_.end()) return;
-  for (const auto& [name, exchange] : found->second->exchanges) {
-    free_destination(exchange->destination);
-  }
-  for (const auto& [name, queue] : found->second->queues) free_destination(queue->destination);
-  if (found->second->tracing) --traced_vhosts_;
-  vhosts_.erase(found);
-  for (auto& [name, user] : users_) {
+  const Vhost* gone = find_vhost(change.name);
+if (!gone) return;
+for (const auto& [name, exchange] : gone->exchanges) destinations_.remove(exchange->destination);
+for (const auto& [name, queue] : gone->queues) destinations_.remove(queue->destination);
+if (gone->tracing) --traced_vhosts_;
+vhosts_.erase(change.name);
+for (const auto& [name, before] : TextMap<User>(users_)) {
+if (!before.permissions.contains(change.name) && !before.topic_permissions.contains(change.name)) continue;
+User& user = users_.edit(name);
     user.permissions.erase(change.name);
     user.topic_permissions.erase(change.name);
   }
 }
 
 void Catalog::put(const UserPut& change) {
-  users_[change.record->name].record = change.record;
+  users_.edit(change.record->name).record = change.record;
 }
 
 void Catalog::put(const UserRemoved& change) {
@@ -183,43 +195,40 @@ void Catalog::put(const UserRemoved& change) {
 }
 
 void Catalog::put(const PermissionRemoved& change) {
-  auto user = users_.find(change.user);
-  if (user != users_.end()) user->second.permissions.erase(change.vhost);
+  if (User* user = users_.edit_known(change.user)) user->permissions.erase(change.vhost);
 }
 
 void Catalog::put(const TopicPermissionRemoved& change) {
-  auto user = users_.find(change.user);
-  if (user == users_.end()) return;
-  auto& topics = user->second.topic_permissions;
-  auto in_vhost = topics.find(change.vhost);
-  if (in_vhost == topics.end()) return;
-  in_vhost->second.erase(change.exchange);
-  if (in_vhost->second.empty()) topics.erase(in_vhost);
+  User* user = users_.edit_known(change.user);
+if (!user) return;
+auto& in_vhost = user->topic_permissions.edit(change.vhost);
+in_vhost.erase(change.exchange);
+if (in_vhost.empty()) user->topic_permissions.erase(change.vhost);
 }
 
 void Catalog::put(const PolicyPut& change) {
-  Vhost* vhost = find_vhost(change.record->vhost);
-  if (vhost) vhost->policies.list(change.record->is_operator).put(change.record);
+  Vhost* vhost = edit_vhost(change.record->vhost);
+  if (vhost) vhost->policies.edit().list(change.record->is_operator).put(change.record);
 }
 
 void Catalog::put(const PolicyRemoved& change) {
-  Vhost* vhost = find_vhost(change.vhost);
-  if (vhost) vhost->policies.list(change.is_operator).remove(change.name);
+  Vhost* vhost = edit_vhost(change.vhost);
+  if (vhost) vhost->policies.edit().list(change.is_operator).remove(change.name);
 }
 
 void Catalog::put(const ParameterPut& change) {
   const ParameterRecord& record = *change.record;
-  Vhost* vhost = find_vhost(record.vhost);
-  if (vhost) vhost->parameters[{record.component, record.name}] = change.record;
+  Vhost* vhost = edit_vhost(record.vhost);
+  if (vhost) vhost->parameters.edit()[{record.component, record.name}] = change.record;
 }
 
 void Catalog::put(const ParameterRemoved& change) {
-  Vhost* vhost = find_vhost(change.vhost);
-  if (vhost) vhost->parameters.erase({change.component, change.name});
+  Vhost* vhost = edit_vhost(change.vhost);
+  if (vhost) vhost->parameters.edit().erase({change.component, change.name});
 }
 
 void Catalog::put(const GlobalParameterPut& change) {
-  global_parameters_[change.record->name] = change.record;
+  global_parameters_.edit()[change.record->name] = change.record;
 }
 
 StoredQueueId Catalog::stored_id(std::string_view vhost, std::string_view name,
@@ -230,71 +239,67 @@ StoredQueueId Catalog::stored_id(std::string_view vhost, std::string_view name,
 }
 
 std::string_view Catalog::node_name(NodeNumber number) const {
-  const auto found = nodes_.find(number);
-  return found == nodes_.end() ? std::string_view() : found->second->name;
+  const auto found = nodes_->find(number);
+  return found == nodes_->end() ? std::string_view() : found->second->name;
 }
 
 void Catalog::put(const GlobalParameterRemoved& change) {
-  global_parameters_.erase(change.name);
+  global_parameters_.edit().erase(change.name);
 }
 
 void Catalog::put(const PermissionPut& change) {
-  auto user = users_.find(change.record->user);
-  if (user == users_.end()) return;
+  User* user = users_.edit_known(change.record->user);
+if (!user) return;
   const PermissionRecord& record = *change.record;
-  user->second.permissions.insert_or_assign(
-      record.vhost, Permissions{change.record, compile(record.configure), compile(record.write),
-                                compile(record.read)});
+  user->permissions.edit(record.vhost) = {change.record, compile(record.configure), compile(record.write),
+                                compile(record.read)};
 }
 
 void Catalog::put(const TopicPermissionPut& change) {
-  auto user = users_.find(change.record->user);
-  if (user == users_.end()) return;
+  User* user = users_.edit_known(change.record->user);
+if (!user) return;
   const TopicPermissionRecord& record = *change.record;
   const TopicVariables variables{record.user, record.vhost, std::nullopt};
-  user->second.topic_permissions[record.vhost].insert_or_assign(
-      record.exchange, TopicPermissions{change.record, TopicPattern(record.write, variables),
-                                        TopicPattern(record.read, variables)});
+  user->topic_permissions.edit(record.vhost).edit(record.exchange) = {change.record, TopicPattern(record.write, variables),
+                                        TopicPattern(record.read, variables)};
 }
 
 void Catalog::put(const ExchangePut& change) {
-  Vhost* vhost = find_vhost(change.record->vhost);
+  Vhost* vhost = edit_vhost(change.record->vhost);
   if (!vhost) return;
-  auto& exchange = vhost->exchanges[change.record->name];
-  if (!exchange) {
-    exchange = std::make_unique<Exchange>();
+  Exchange* exchange = edit_exchange(change.record->vhost, change.record->name);
+if (!exchange) {
+exchange = &vhost->exchanges.edit(change.record->name).edit();
     exchange->index = make_index(*change.record);
     exchange->purposes = purposes_of(*change.record);
-    exchange->destination = add_destination(exchange.get(), nullptr);
+    exchange->destination = destinations_.add({.exchange = exchange});
   }
   exchange->record = change.record;
   exchange->alternate = change.alternate ? *change.alternate : alternate_of(*change.record);
 }
 
 void Catalog::put(const ExchangeAlternatePut& change) {
-  Vhost* vhost = find_vhost(change.vhost);
-  Exchange* exchange = vhost ? vhost->find_exchange(change.name) : nullptr;
+  Exchange* exchange = edit_exchange(change.vhost, change.name);
   if (exchange) exchange->alternate = change.alternate;
 }
 
 void Catalog::put(const ExchangeRemoved& change) {
-  Vhost* vhost = find_vhost(change.vhost);
-  Exchange* exchange = vhost ? vhost->find_exchange(change.name) : nullptr;
+  Exchange* exchange = edit_exchange(change.vhost, change.name);
   if (!exchange) return;
   BindingSet bindings = exchange->incoming;
   for (const auto& [identity, outgoing] : exchange->outgoing) bindings.insert(outgoing.binding);
-  unbind_all(*vhost, bindings);
-  free_destination(exchange->destination);
-  vhost->exchanges.erase(vhost->exchanges.find(change.name));
+  unbind_all(bindings);
+  destinations_.remove(exchange->destination);
+  edit_vhost(change.vhost)->exchanges.erase(change.name);
 }
 
 void Catalog::put(const QueuePut& change) {
-  Vhost* vhost = find_vhost(change.record->vhost);
+  Vhost* vhost = edit_vhost(change.record->vhost);
   if (!vhost) return;
-  auto& queue = vhost->queues[change.record->name];
-  if (!queue) {
-    queue = std::make_unique<CatalogQueue>();
-    queue->destination = add_destination(nullptr, queue.get());
+  CatalogQueue* queue = edit_queue(change.record->vhost, change.record->name);
+if (!queue) {
+queue = &vhost->queues.edit(change.record->name).edit();
+queue->destination = destinations_.add({.queue = queue});
     if (purpose_of(change.record->name, true) == QueuePurpose::kState) ++vhost->hidden_queues;
   }
   queue->record = change.record;
@@ -309,14 +314,12 @@ void Catalog::put(const QueuePut& change) {
 }
 
 void Catalog::put(const QueueSettingsPut& change) {
-  Vhost* vhost = find_vhost(change.vhost);
-  CatalogQueue* queue = vhost ? vhost->find_queue(change.name) : nullptr;
+  CatalogQueue* queue = edit_queue(change.vhost, change.name);
   if (queue) queue->settings = change.settings;
 }
 
 void Catalog::put(const QueueMembersPut& change) {
-  Vhost* vhost = find_vhost(change.vhost);
-  CatalogQueue* queue = vhost ? vhost->find_queue(change.name) : nullptr;
+  CatalogQueue* queue = edit_queue(change.vhost, change.name);
   if (!queue) return;
   queue->id = change.id;
   queue->members = change.members;
@@ -324,73 +327,55 @@ void Catalog::put(const QueueMembersPut& change) {
 }
 
 void Catalog::put(const QueueRemoved& change) {
-  Vhost* vhost = find_vhost(change.vhost);
-  CatalogQueue* queue = vhost ? vhost->find_queue(change.name) : nullptr;
+  CatalogQueue* queue = edit_queue(change.vhost, change.name);
   if (!queue) return;
-  unbind_all(*vhost, BindingSet(queue->incoming));
-  free_destination(queue->destination);
-  if (purpose_of(change.name, true) == QueuePurpose::kState) --vhost->hidden_queues;
-  vhost->queues.erase(vhost->queues.find(change.name));
+  unbind_all(BindingSet(queue->incoming));
+  destinations_.remove(queue->destination);
+  Vhost* vhost = edit_vhost(change.vhost);
+if (purpose_of(change.name, true) == QueuePurpose::kState) --vhost->hidden_queues;
+  vhost->queues.erase(change.name);
 }
 
 void Catalog::put(const BindingPut& change) {
   const BindingRecord& binding = *change.record;
-  Vhost* vhost = find_vhost(binding.vhost);
-  Exchange* source = vhost ? vhost->find_exchange(binding.source) : nullptr;
-  if (!source || !source->index) return;
-  BindingTarget target = target_of(*vhost, binding);
-  if (!target.incoming) return;
-  const auto [at, is_new] = source->outgoing.try_emplace(&binding);
-  if (!is_new) return;
-  const BindingNumber number = change.number != 0 ? change.number : ++last_binding_;
-  at->second = {change.record, number};
-  if (target.incoming->empty()) target.incoming->reserve(1);  // It would begin with 13 buckets.
+Exchange* source = edit_exchange(binding.vhost, binding.source);
+if (!source || !source->index) return;
+BindingTarget target = edit_target(binding);
+if (!target.incoming) return;
+Outgoing& outgoing = source->outgoing.edit(&binding);
+if (outgoing.binding) return;
+const BindingNumber number = ++last_binding_;
+outgoing = {change.record, number};
   target.incoming->insert(change.record);
   source->index->add_numbered(binding.routing_key, binding.arguments, target.index, number);
 }
 
 void Catalog::put(const BindingRemoved& change) {
-  if (Vhost* vhost = find_vhost(change.record->vhost)) unbind(*vhost, *change.record);
+  unbind( *change.record);
 }
 
 void Catalog::put(const TracingPut& change) {
-  Vhost* vhost = find_vhost(change.vhost);
+  Vhost* vhost = edit_vhost(change.vhost);
   if (!vhost || vhost->tracing == change.on) return;
   vhost->tracing = change.on;
   change.on ? ++traced_vhosts_ : --traced_vhosts_;
 }
 
 // `binding` is equal to the one that goes, not always the same object.
-void Catalog::unbind(Vhost& vhost, const BindingRecord& binding) {
-  Exchange* source = vhost.find_exchange(binding.source);
-  if (!source) return;
-  auto found = source->outgoing.find(&binding);
-  if (found == source->outgoing.end()) return;
-  BindingTarget target = target_of(vhost, binding);
-  const auto& [known, number] = found->second;
+void Catalog::unbind(const BindingRecord& binding) {
+const Outgoing* found = find_binding(binding);
+if (!found) return;
+const auto [known, number] = *found;
+Exchange* source = edit_exchange(binding.vhost, binding.source);
+BindingTarget target = edit_target(binding);
   source->index->remove_numbered(binding.routing_key, binding.arguments, target.index, number);
   target.incoming->erase(known);
-  source->outgoing.erase(found);
+  source->outgoing.erase(known.get());
 }
 
-void Catalog::unbind_all(Vhost& vhost, const BindingSet& bindings) {
-  for (const BindingPtr& binding : bindings) unbind(vhost, *binding);
+void Catalog::unbind_all( const BindingSet& bindings) {
+  for (const BindingPtr& binding : bindings) unbind(*binding);
 }
 
-DestinationIndex Catalog::add_destination(Exchange* exchange, CatalogQueue* queue) {
-  if (free_destinations_.empty()) {
-    destinations_.push_back({exchange, queue, 0});
-    return static_cast<DestinationIndex>(destinations_.size() - 1);
-  }
-  DestinationIndex index = free_destinations_.back();
-  free_destinations_.pop_back();
-  destinations_[index] = {exchange, queue, 0};
-  return index;
-}
-
-void Catalog::free_destination(DestinationIndex destination) {
-  destinations_[destination] = {};
-  free_destinations_.push_back(destination);
-}
 
 }  // namespace coney

@@ -1,11 +1,11 @@
 #pragma once
-// What exists, as one thread sees it: vhosts, users, permissions, exchanges, queues, bindings,
-// policies and parameters, with the index of bindings that routes messages. Each shard has one and
-// the topology thread has one; all apply the same changes in the same order. Owned and used by one
-// thread.
+// A version of what exists: vhosts, users, permissions, exchanges, queues, bindings, policies and
+// parameters, with the index of bindings that routes messages. A copy takes constant time and shares
+// all objects, and apply() copies only the paths to the objects that it changes. The topology thread
+// makes the versions, and each other thread reads its own copy of one without a lock.
 //
-// Pointers and references returned stay valid until the object is removed by apply(); version()
-// grows with every apply(), so what was looked up may be kept while it does not.
+// A returned pointer belongs to its version, and may be kept while version() stays the same. After
+// apply() it may show the earlier state, and is valid only while a copy of that version exists.
 
 #include <algorithm>
 #include <cstdint>
@@ -26,23 +26,15 @@
 #include "broker/model/exchange/binding_index.h"
 #include "broker/model/policy/policy_list.h"
 #include "broker/topology/change.h"
+#include "broker/base/shared/shared_map.h"
+#include "broker/base/shared/shared_vector.h"
 
 namespace coney {
 
-// Hash maps by name that are searched by string_view without a copy.
-struct NameHash {
-  using is_transparent = void;
-  std::size_t operator()(std::string_view name) const {
-    return std::hash<std::string_view>{}(name);
-  }
-};
-template <typename T>
-using ByName = std::unordered_map<std::string, T, NameHash, std::equal_to<>>;
 
 using BindingPtr = std::shared_ptr<const BindingRecord>;
-using BindingSet = std::unordered_set<BindingPtr>;
+using BindingSet = SharedSet<BindingPtr>;
 
-struct ExchangeCounters;  // broker/model/stats/counters.h
 
 // What makes a binding of an exchange the same: destination, routing key and arguments.
 std::string binding_identity(const BindingRecord& binding);
@@ -55,21 +47,27 @@ struct Outgoing {
 // Compares bindings by binding_identity(), without keeping that text.
 struct SameBinding {
   std::size_t operator()(const BindingRecord* binding) const {
-    return NameHash{}(binding_identity(*binding));
+    return std::hash<std::string>()(binding_identity(*binding));
   }
   bool operator()(const BindingRecord* one, const BindingRecord* other) const {
     return one == other || binding_identity(*one) == binding_identity(*other);
   }
 };
 
+// An index that is copied with its exchange.
+struct OwnIndex : std::unique_ptr<BindingIndex> {
+OwnIndex() = default;
+OwnIndex(const OwnIndex& other) : unique_ptr(other ? other->copy() : nullptr) {}
+using unique_ptr::operator=;
+};
+
 struct Exchange {
   std::shared_ptr<const ExchangeRecord> record;
   DestinationIndex destination = 0;     // as the destination of exchange-to-exchange bindings
-  std::unique_ptr<BindingIndex> index;  // null for the default exchange, which needs none
+  OwnIndex index;  // null for the default exchange, which needs none
   // Each key is the record that its value owns.
-  std::unordered_map<const BindingRecord*, Outgoing, SameBinding, SameBinding> outgoing;
+  SharedMap<const BindingRecord*, Outgoing, SameBinding, SameBinding> outgoing;
   BindingSet incoming;
-  std::shared_ptr<ExchangeCounters> counters;  // this thread's; null before the first publish
   std::string alternate;                       // of its arguments and policies; empty: none
   std::vector<QueuePurpose> purposes;          // of the queues that it has
   bool has_queue_for(QueuePurpose purpose) const {
@@ -98,10 +96,11 @@ using ParameterKey = std::pair<std::string, std::string>;  // component, name
 struct Vhost {
   std::shared_ptr<const VhostRecord> record;
   bool tracing = false;                         // the firehose is on
-  ByName<std::unique_ptr<Exchange>> exchanges;  // with the default exchange under ""
-  ByName<std::unique_ptr<CatalogQueue>> queues;
-  VhostPolicies policies;
-  std::map<ParameterKey, std::shared_ptr<const ParameterRecord>> parameters;
+  TextMap<Shared<Exchange>> exchanges;  // with the default exchange under ""
+  TextMap<Shared<CatalogQueue>> queues;
+  Shared<VhostPolicies> policies = Shared<VhostPolicies>::make();
+using Parameters = std::map<ParameterKey, std::shared_ptr<const ParameterRecord>>;
+Shared<Parameters> parameters = Shared<Parameters>::make();
   // Queues with QueuePurpose::kState count for no limit, because no user has asked for them.
   std::size_t hidden_queues = 0;
 
@@ -109,9 +108,9 @@ struct Vhost {
     const std::int64_t limit = record->max_queues.value_or(-1);
     return limit < 0 || queues.size() - hidden_queues + count <= static_cast<std::uint64_t>(limit);
   }
-  Exchange* find_exchange(std::string_view name) const;
-  CatalogQueue* find_queue(std::string_view name) const;
-  CatalogQueue* find_queue(QueuePurpose purpose, std::string_view exchange) const;
+  const Exchange* find_exchange(std::string_view name) const;
+  const CatalogQueue* find_queue(std::string_view name) const;
+  const CatalogQueue* find_queue(QueuePurpose purpose, std::string_view exchange) const;
 };
 
 enum class Access : std::uint8_t { kConfigure, kWrite, kRead };
@@ -134,33 +133,35 @@ struct TopicUser {
 
 struct User {
   std::shared_ptr<const UserRecord> record;
-  ByName<Permissions> permissions;                     // by vhost
-  ByName<ByName<TopicPermissions>> topic_permissions;  // by vhost, then exchange
+  TextMap<Permissions> permissions;                     // by vhost
+  TextMap<TextMap<TopicPermissions>> topic_permissions;  // by vhost, then exchange
 };
 
 class Catalog {
  public:
   Catalog();
-  ~Catalog();
+Catalog(const Catalog& other);
+Catalog& operator=(const Catalog& other);
+~Catalog();
 
   void apply(const Change& change);
   std::uint64_t version() const { return version_; }
 
-  Vhost* find_vhost(std::string_view name) const;
+  const Vhost* find_vhost(std::string_view name) const;
   const User* find_user(std::string_view name) const;
   // Null: there is none.
   std::shared_ptr<const PermissionRecord> find_permission(std::string_view user,
                                                           std::string_view vhost) const;
   std::shared_ptr<const TopicPermissionRecord> find_topic_permission(
       std::string_view user, std::string_view vhost, std::string_view exchange) const;
-  const ByName<std::unique_ptr<Vhost>>& vhosts() const { return vhosts_; }
-  const ByName<User>& users() const { return users_; }
+  const TextMap<Shared<Vhost>>& vhosts() const { return vhosts_; }
+  const TextMap<User>& users() const { return users_; }
   using GlobalParameters =
       std::map<std::string, std::shared_ptr<const GlobalParameterRecord>, std::less<>>;
-  const GlobalParameters& global_parameters() const { return global_parameters_; }
+  const GlobalParameters& global_parameters() const { return *global_parameters_; }
   // Of the cluster; none: this one is on its own.
   using Nodes = std::map<NodeNumber, std::shared_ptr<const NodeRecord>>;
-  const Nodes& nodes() const { return nodes_; }
+  const Nodes& nodes() const { return *nodes_; }
   // Empty: there is no such node.
   std::string_view node_name(NodeNumber number) const;
 
@@ -184,30 +185,14 @@ class Catalog {
   const Outgoing* find_binding(const BindingRecord& binding) const;
   bool has_binding(const BindingRecord& binding) const { return find_binding(binding) != nullptr; }
 
-  // Where a message published to `exchange` goes: the ids of the queues, each once. `keys`: the
-  // routing key, then those of CC and BCC. Follows exchange-to-exchange bindings and, where an
-  // exchange routes to nothing at all, its alternate exchange; loops are walked once.
-  // `out` is cleared first. True: as long as the catalog does not change, all messages with these
-  // keys go the same way.
-  bool route(const Vhost& vhost, const Exchange& exchange, const RoutedMessage& message,
-             std::vector<QueueId>& out);
-  // The queues that route() found last. REQUIRES: nothing was applied since.
-  std::span<const CatalogQueue* const> last_routed() const { return routed_; }
-  // And those that bindings lead to, but whose node is away.
-  std::span<const CatalogQueue* const> last_missed() const { return missed_; }
-  // One of those is owed the message. A lossy queue that ends with its connection is not.
-  bool has_missed_owed_queue() const;
-  void route(const Vhost& vhost, const Exchange& exchange, std::span<const std::string_view> keys,
-             std::string_view headers, std::vector<QueueId>& out) {
-    route(vhost, exchange, {.keys = keys, .headers = headers}, out);
-  }
+  // One of the two is set.
+  struct Destination {
+    const Exchange* exchange = nullptr;
+    const CatalogQueue* queue = nullptr;
+  };
+  const SharedSlots<Destination>& destinations() const { return destinations_; }
 
  private:
-  struct Destination {
-    Exchange* exchange = nullptr;
-    CatalogQueue* queue = nullptr;
-    std::uint64_t visited = 0;  // number of the last route() that came by
-  };
 
   void put(const VhostPut& change);
   void put(const VhostRemoved& change);
@@ -232,38 +217,39 @@ class Catalog {
   void put(const QueueRemoved& change);
   void put(const BindingPut& change);
   void put(const BindingRemoved& change);
-  void put(const NodePut& change) { nodes_[change.record->number] = change.record; }
-  void put(const NodeRemoved& change) { nodes_.erase(change.number); }
+  void put(const NodePut& change) { nodes_.edit()[change.record->number] = change.record; }
+  void put(const NodeRemoved& change) { nodes_.edit().erase(change.number); }
   void put(const TracingPut& change);
 
-  DestinationIndex add_destination(Exchange* exchange, CatalogQueue* queue);
-  void free_destination(DestinationIndex destination);
-  void unbind(Vhost& vhost, const BindingRecord& binding);
-  void unbind_all(Vhost& vhost, const BindingSet& bindings);
+  // These return null if there is no such object.
+Vhost* edit_vhost(std::string_view name);
+Exchange* edit_exchange(std::string_view vhost, std::string_view name);
+CatalogQueue* edit_queue(std::string_view vhost, std::string_view name);
+// Where a binding leads, as the index and the destination know it.
+struct BindingTarget {
+DestinationIndex index = 0;
+BindingSet* incoming = nullptr;  // null: there is no such destination
+};
+BindingTarget edit_target(const BindingRecord& binding);
+const TopicPermissions* topic_permissions(std::string_view user, std::string_view vhost, std::string_view exchange) const;
+  void unbind( const BindingRecord& binding);
+  void unbind_all( const BindingSet& bindings);
 
-  // catalog_routing.cc
-  bool visit(DestinationIndex destination);  // false when this route() came by already
-  void route_by_name(const Vhost& vhost, std::span<const std::string_view> keys,
-                     std::vector<QueueId>& out);
-  bool route_one(const Vhost& vhost, const Exchange& exchange, const RoutedMessage& message,
-                 std::vector<QueueId>& out);
-  void add_path_matches(const BindingIndex& index, std::string_view path);
-  bool route_to_own_queues(const Vhost& vhost, const Exchange& exchange,
-                           const RoutedMessage& message, std::vector<QueueId>& out);
-
-  ByName<std::unique_ptr<Vhost>> vhosts_;
-  ByName<User> users_;
-  GlobalParameters global_parameters_;
-  Nodes nodes_;
-  std::vector<Destination> destinations_;
-  std::vector<DestinationIndex> free_destinations_;
+  TextMap<Shared<Vhost>> vhosts_;
+  TextMap<User> users_;
+  Shared<GlobalParameters> global_parameters_ = Shared<GlobalParameters>::make();
+Shared<Nodes> nodes_ = Shared<Nodes>::make();
+SharedSlots<Destination> destinations_;
   BindingNumber last_binding_ = 0;
   std::uint64_t version_ = 1;
-  std::uint64_t route_number_ = 0;
   std::size_t traced_vhosts_ = 0;
-  std::vector<const CatalogQueue*> routed_, missed_;
-  std::vector<DestinationIndex> matches_;  // of one exchange; kept for its memory
-  std::vector<const Exchange*> to_visit_;
+  };
+
+// The changes of one commit, and the version that they have led to.
+struct CatalogUpdate {
+Changes changes;
+Catalog catalog;
 };
+using CatalogUpdatePtr = std::shared_ptr<const CatalogUpdate>;
 
 }  // namespace coney

@@ -22,11 +22,11 @@ void add(const Vhost& vhost, DefinitionRecords& all) {
   for (const auto& [name, exchange] : vhost.exchanges) add(*exchange, all);
   for (const auto& [name, queue] : vhost.queues) all.queues.push_back(queue->record);
   for (bool is_operator : {false, true}) {
-    for (const CompiledPolicy& policy : vhost.policies.list(is_operator)) {
+    for (const CompiledPolicy& policy : vhost.policies->list(is_operator)) {
       all.policies.push_back(policy.record());
     }
   }
-  for (const auto& [key, parameter] : vhost.parameters) all.parameters.push_back(parameter);
+  for (const auto& [key, parameter] : *vhost.parameters) all.parameters.push_back(parameter);
 }
 
 void add(const User& user, DefinitionRecords& all) {

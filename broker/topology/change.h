@@ -1,5 +1,5 @@
 #pragma once
-// What changes in the topology, as immutable values that every shard applies in the same order.
+// What changes in the topology, as immutable values that every node applies in the same order.
 
 #include <cstdint>
 #include <memory>
@@ -112,9 +112,6 @@ struct QueueRemoved {
 };  // its bindings go with it
 struct BindingPut {
   std::shared_ptr<const BindingRecord> record;
-  // Its place among all bindings, when it is put back; 0: behind them. Catalogs that apply the same
-  // changes have all bindings in the same order.
-  std::uint64_t number = 0;
 };
 struct BindingRemoved {
   std::shared_ptr<const BindingRecord> record;

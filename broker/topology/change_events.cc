@@ -114,7 +114,7 @@ class ChangeDescription {
   void operator()(const ExchangePut& change) {
     const ExchangeRecord& now = *change.record;
     const PolicyRecord* policy =
-        catalog_.find_vhost(now.vhost)->policies.user.match_exchange(now.name);
+        catalog_.find_vhost(now.vhost)->policies->user.match_exchange(now.name);
     add("exchange.created", {{"name", now.name},
                              {"vhost", now.vhost},
                              {"type", now.type},
@@ -178,7 +178,7 @@ class ChangeDescription {
   void add_queue_policies(const std::string& vhost_name, bool is_operator, const std::string& name,
                           const PolicyPtr& policy) {
     const Vhost& vhost = *catalog_.find_vhost(vhost_name);
-    const PolicyList& before = vhost.policies.list(is_operator);
+    const PolicyList& before = vhost.policies->list(is_operator);
     PolicyList after = before;
     policy ? after.put(policy) : after.remove(name);
     for (const auto& [queue_name, queue] : vhost.queues) {

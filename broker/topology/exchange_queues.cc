@@ -44,6 +44,7 @@ void provide(TopologyState& state, const ConcernedExchange& concerned) {
     const CatalogQueue* old = vhost->find_queue(purpose, concerned.name);
     if (old && concerned.is_another && purpose != QueuePurpose::kDelay)
       state.apply(QueueRemoved{concerned.vhost, name, old->id});
+vhost = state.catalog().find_vhost(concerned.vhost);
     if (exchange && exchange->has_queue_for(purpose) && !vhost->find_queue(name)) {
       if (purpose == QueuePurpose::kDeduplication &&
           asks_for_cache_on_disk(exchange->record->arguments)) {
@@ -93,7 +94,7 @@ void provide_exchange_queues(TopologyState& state, bool for_all) {
   }
 }
 
-std::vector<const CatalogQueue*> queues_for(Catalog& catalog, const Exchange& exchange,
+std::vector<const CatalogQueue*> queues_for(RoutingCatalog& catalog, const Exchange& exchange,
                                             const Message& message, QueuePurpose passed) {
   const amqp::PropertyList properties = property_list_of(message);
   const std::vector<std::string_view> keys = routing_keys_of(message);
@@ -107,7 +108,7 @@ std::vector<const CatalogQueue*> queues_for(Catalog& catalog, const Exchange& ex
   return queues;
 }
 
-RelayRoute route_after_wait(Catalog& catalog, const Exchange& exchange, QueuePurpose purpose,
+RelayRoute route_after_wait(RoutingCatalog& catalog, const Exchange& exchange, QueuePurpose purpose,
                             const Message& waiting) {
   RelayRoute route{end_wait(waiting, purpose), {}};
   const Wait wait = wait_of(waiting);

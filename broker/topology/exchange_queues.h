@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "broker/model/message/message.h"
-#include "broker/topology/catalog.h"
+#include "broker/topology/routing_catalog.h"
 
 namespace coney {
 
@@ -24,10 +24,10 @@ struct RelayRoute {
   MessageRef message;
   std::vector<const CatalogQueue*> queues;  // Includes unreachable queues.
 };
-RelayRoute route_after_wait(Catalog& catalog, const Exchange& exchange, QueuePurpose purpose,
+RelayRoute route_after_wait(RoutingCatalog& catalog, const Exchange& exchange, QueuePurpose purpose,
                             const Message& waiting);
 // Returns the target queues of any message, including unreachable queues.
-std::vector<const CatalogQueue*> queues_for(Catalog& catalog, const Exchange& exchange,
+std::vector<const CatalogQueue*> queues_for(RoutingCatalog& catalog, const Exchange& exchange,
                                             const Message& message,
                                             QueuePurpose passed = QueuePurpose::kClients);
 

@@ -124,7 +124,7 @@ class Administration {
                          "' because it is protected from deletion",
                      command.name);
     }
-    for (const auto& [key, parameter] : vhost->parameters) forget_progress(*parameter);
+    for (const auto& [key, parameter] : *vhost->parameters) forget_progress(*parameter);
     state_.apply(VhostRemoved{command.name});
     return done(true);
   }
@@ -204,9 +204,8 @@ class Administration {
     const User* user = catalog_.find_user(command.user);
     if (!user) return unknown_user(command.user);
     std::vector<std::string> exchanges;
-    auto in_vhost = user->topic_permissions.find(command.vhost);
-    if (in_vhost != user->topic_permissions.end()) {
-      for (const auto& [exchange, permission] : in_vhost->second) {
+    if (const auto* in_vhost = user->topic_permissions.find(command.vhost)) {
+      for (const auto& [exchange, permission] : *in_vhost) {
         if (!command.exchange || *command.exchange == exchange) exchanges.push_back(exchange);
       }
     }
@@ -258,7 +257,7 @@ class Administration {
     if (!vhost) return unknown_vhost(record.vhost);
     if (auto fault = check_name(record.name)) return *fault;
     if (auto fault = check_policy(record)) return refused(Kind::kInvalid, std::move(*fault));
-    const bool existed = vhost->policies.list(record.is_operator).find(record.name) != nullptr;
+    const bool existed = vhost->policies->list(record.is_operator).find(record.name) != nullptr;
     state_.apply(PolicyPut{share(record)});
     return done(existed);
   }
@@ -266,7 +265,7 @@ class Administration {
   TopologyAnswer operator()(const DeletePolicy& command) {
     const Vhost* vhost = catalog_.find_vhost(command.vhost);
     if (!vhost) return unknown_vhost(command.vhost);
-    if (!vhost->policies.list(command.is_operator).find(command.name)) {
+    if (!vhost->policies->list(command.is_operator).find(command.name)) {
       return unknown_name(command.name);
     }
     state_.apply(PolicyRemoved{command.vhost, command.is_operator, command.name});
@@ -281,7 +280,7 @@ class Administration {
       return refused(Kind::kInvalid, validation_failed(*fault));
     }
     if (record.component == kVhostLimits) return put_limits(record);
-    const bool existed = vhost->parameters.contains({record.component, record.name});
+    const bool existed = vhost->parameters->contains({record.component, record.name});
     state_.apply(ParameterPut{share(record)});
     return done(existed);
   }
@@ -293,10 +292,10 @@ class Administration {
         (has_limits(*vhost->record) || !quota_limits_of(*vhost).empty())) {
       return (*this)(SetVhostLimits{command.vhost, {}, true});
     }
-    if (!vhost->parameters.contains({command.component, command.name})) {
+    if (!vhost->parameters->contains({command.component, command.name})) {
       return unknown_name(command.name);
     }
-    forget_progress(*vhost->parameters.at({command.component, command.name}));
+    forget_progress(*vhost->parameters->at({command.component, command.name}));
     state_.apply(ParameterRemoved{command.vhost, command.component, command.name});
     return done(true);
   }
@@ -347,7 +346,7 @@ class Administration {
     for (const auto& [name, vhost] : catalog_.vhosts()) {
       const std::string prefix = stream_place_parameter(vhost->record->name, "");
       if (place.starts_with(prefix))
-        return vhost->parameters.contains({"shovel", place.substr(prefix.size())});
+        return vhost->parameters->contains({"shovel", place.substr(prefix.size())});
     }
     return place.starts_with(stream_place_parameter("", ""));
   }

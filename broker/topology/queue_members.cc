@@ -174,7 +174,7 @@ std::vector<MemberId> choose_members(const Catalog& catalog, NodeNumber self, co
   if (self == NodeNumber{} || !vhost || !record.durable || record.exclusive || !is_replicated) {
     return {};
   }
-  const PolicyMatch policies = vhost->policies.match_queue(record.name, queue.settings->type);
+  const PolicyMatch policies = vhost->policies->match_queue(record.name, queue.settings->type);
   Allowed allowed{in_turn(catalog, self, queue.stored_id)};
   if (asked_size != 0) {
     allowed.count = asked_size;
@@ -199,7 +199,7 @@ NodeNumber choose_home(const Catalog& catalog, NodeNumber self, const QueueRecor
   const bool is_plain = queue.type == "classic" && queue.durable && !queue.exclusive;
   if (catalog.nodes().size() < 2 || !is_plain || !vhost || vhost->find_queue(queue.name))
     return self;
-  const PolicyMatch policies = vhost->policies.match_queue(queue.name, QueueType::kClassic);
+  const PolicyMatch policies = vhost->policies->match_queue(queue.name, QueueType::kClassic);
   if (policy_value("ha-mode", policies) || !is_balanced(queue, policies, spreads_leaders))
     return self;
   std::vector<NodeNumber> candidates;
@@ -217,7 +217,7 @@ std::vector<MemberId> choose_mirrors(const Catalog& catalog, NodeNumber self,
   if (!vhost || !record.durable || record.exclusive) return queue.members;
   if (queue.members.empty() && home == catalog.nodes().end()) return {};
   Allowed allowed{in_turn(catalog, self, queue.stored_id)};
-  const PolicyMatch policies = vhost->policies.match_queue(record.name, QueueType::kClassic);
+  const PolicyMatch policies = vhost->policies->match_queue(record.name, QueueType::kClassic);
   if (!apply_ha_mode(policies, catalog, allowed)) {
     if (queue.members.size() <= 1) return queue.members;
     allowed = {queue.members, 1};
@@ -259,7 +259,7 @@ std::size_t replicas_asked_for(const Catalog& catalog, const QueueRecord& queue,
     return std::max(kUsual, catalog.nodes().size());
   const Vhost* vhost = catalog.find_vhost(queue.vhost);
   const PolicyMatch policies =
-      vhost ? vhost->policies.match_queue(queue.name, type) : PolicyMatch{};
+      vhost ? vhost->policies->match_queue(queue.name, type) : PolicyMatch{};
   const amqp::Value* size = asked_for(queue, policies, std::array{key});
   return size ? as_many(size->as_integer().value_or(kUsual)) : kUsual;
 }

@@ -22,11 +22,11 @@ void add(const Vhost& vhost, Changes& all) {
   all.push_back(VhostPut{vhost.record});
   if (vhost.tracing) all.push_back(TracingPut{vhost.record->name, true});
   for (const bool is_operator : {false, true}) {
-    for (const CompiledPolicy& policy : vhost.policies.list(is_operator)) {
+    for (const CompiledPolicy& policy : vhost.policies->list(is_operator)) {
       all.push_back(PolicyPut{policy.record()});
     }
   }
-  for (const auto& [key, parameter] : vhost.parameters) all.push_back(ParameterPut{parameter});
+  for (const auto& [key, parameter] : *vhost.parameters) all.push_back(ParameterPut{parameter});
   for (const auto& [name, exchange] : vhost.exchanges) {
     all.push_back(ExchangePut{exchange->record});
   }

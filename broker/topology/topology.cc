@@ -200,7 +200,7 @@ bool Topology::Thread::finds_all_queues() {
 
 void Topology::Thread::publish() {
   Changes changes = state_.take_changes();
-  if (!changes.empty()) sink_.publish(std::make_shared<const Changes>(std::move(changes)));
+  if (!changes.empty()) sink_.publish(share(CatalogUpdate{std::move(changes), state_.catalog()}));
   if (auto events = state_.take_events(); !events.empty()) sink_.announce(events);
 }
 

@@ -1,11 +1,11 @@
 #pragma once
 // The one door for changes to what exists. Commands of all connections run on one thread, in one
 // order: validate against its own catalog -> commit to the log of changes and to the definitions
-// database (one transaction for all commands that are waiting) -> hand the changes to every shard
+// database (one transaction for all commands that are waiting) -> hand the new version to the shards
 // -> answer. Where another node was quicker, its changes are applied and the commands executed
 // again.
 //
-// Why an answer need not wait until the shards have applied the change: the changes lie in every
+// Why an answer need not wait until the shards have the change: its version lies in every
 // shard's inbox before the answer does, and a shard empties its inbox between reading bytes from a
 // socket and parsing them. So whatever a client sends because of an answer finds the change
 // applied.
@@ -147,7 +147,7 @@ class TopologySink {
  public:
   virtual ~TopologySink() = default;
   // To every shard, in order.
-  virtual void publish(std::shared_ptr<const Changes> changes) = 0;
+  virtual void publish(const CatalogUpdatePtr& update) = 0;
   // Of the commands that were given to this node, behind their changes.
   virtual void announce(const std::vector<BrokerEvent>& /*events*/) {}
   virtual void audit(AuditEvent&& /*event*/) {}

@@ -33,7 +33,9 @@ void TopologyState::apply(Change change) {
     describe_change(catalog_, change, *acting_user_, events_);
   }
   audit_.describe(change);
-  undo_.remember(change);
+  if (!undo_) undo_ = Undo{catalog_, exclusive_};
+if (const auto* put = std::get_if<QueuePut>(&change)) note_slot(put->record->vhost, put->record->name, put->id);
+if (const auto* put = std::get_if<QueueMembersPut>(&change)) note_slot(put->vhost, put->name, put->id);
   store_.put(change);
   if (const auto* queue = std::get_if<QueueRemoved>(&change)) retire(queue->id);
   if (const auto* vhost = std::get_if<VhostRemoved>(&change)) forget_vhost(*vhost);
@@ -61,7 +63,7 @@ std::optional<StorageError> TopologyState::commit(std::uint64_t entry) {
     retired_.clear();
     events_.clear();
   }
-  undo_.clear();
+  undo_.reset();
   for (QueueId id : retired_) slots_.release(id);
   return failed;
 }
@@ -83,7 +85,7 @@ QueueSettingsPtr TopologyState::settings_of(const QueueRecord& queue) {
   const Vhost* vhost = catalog_.find_vhost(queue.vhost);
   const QueueType type = type_of(queue);
   const PolicyMatch policies =
-      vhost ? vhost->policies.match_queue(queue.name, type) : PolicyMatch{};
+      vhost ? vhost->policies->match_queue(queue.name, type) : PolicyMatch{};
   QueueSettings settings = effective_settings(type, queue.arguments, policies);
   settings.purpose = purpose_of(queue.name, type == QueueType::kQuorum);
   if (!settings.max_length && short_backlog_ != 0 && traits_of(queue).has_short_backlog) {
@@ -118,7 +120,7 @@ void TopologyState::fill_in(Change& change) {
   const Vhost* vhost = exchange ? catalog_.find_vhost(exchange->record->vhost) : nullptr;
   if (!vhost || exchange->alternate) return;
   exchange->alternate = effective_alternate(*exchange->record,
-                                            vhost->policies.match_exchange(exchange->record->name));
+                                            vhost->policies->match_exchange(exchange->record->name));
 }
 
 // Of a queue that this node declares, or had before it was in a cluster.
@@ -157,7 +159,7 @@ void TopologyState::note_policy(const Change& change) {
   if (!put && !removed) return;
   const std::string& vhost_name = put ? put->record->vhost : removed->vhost;
   const bool is_operator = put ? put->record->is_operator : removed->is_operator;
-  const PolicyList& list = catalog_.find_vhost(vhost_name)->policies.list(is_operator);
+  const PolicyList& list = catalog_.find_vhost(vhost_name)->policies->list(is_operator);
   auto& changed = changed_policies_[vhost_name];
   if (put) changed.emplace_back(put->record);
   const PolicyPtr* before = list.find(put ? put->record->name : removed->name);
@@ -248,7 +250,7 @@ void TopologyState::apply_policies(const Vhost& vhost, std::span<const CompiledP
       return one.matches_queue(queue_name, type);
     };
     if (std::ranges::none_of(changed, concerns)) continue;
-    const PolicyMatch policies = vhost.policies.match_queue(name, type);
+    const PolicyMatch policies = vhost.policies->match_queue(name, type);
     QueueSettingsPtr& settings = known[settings_key(*queue->record, policies)];
     if (!settings) settings = settings_of(*queue->record);
     if (settings != queue->settings) {
@@ -260,7 +262,7 @@ void TopologyState::apply_policies(const Vhost& vhost, std::span<const CompiledP
       return one.matches_exchange(exchange_name);
     };
     if (std::ranges::none_of(changed, concerns)) continue;
-    auto alternate = effective_alternate(*exchange->record, vhost.policies.match_exchange(name));
+    auto alternate = effective_alternate(*exchange->record, vhost.policies->match_exchange(name));
     if (alternate == exchange->alternate) continue;
     apply(ExchangeAlternatePut{vhost.record->name, name, std::move(alternate)});
   }
@@ -270,32 +272,39 @@ void TopologyState::apply_policies(const Vhost& vhost, std::span<const CompiledP
 
 std::vector<std::pair<std::string, std::string>> TopologyState::queues_of(
     ConnectionId owner) const {
-  auto found = exclusive_.find(owner);
-  if (found == exclusive_.end()) return {};
-  return {found->second.begin(), found->second.end()};
+  std::vector<std::pair<std::string, std::string>> names;
+if (const auto* owned = exclusive_.find(owner)) {
+for (const auto& [id, record] : *owned) names.emplace_back(record->vhost, record->name);
+}
+std::ranges::sort(names);
+return names;
+}
+
+void TopologyState::disown(const CatalogQueue& queue) {
+auto* owned = exclusive_.edit_known(queue.owner);
+if (owned && owned->erase(queue.stored_id) && owned->empty()) exclusive_.erase(queue.owner);
 }
 
 // Its queues, which go without a change of their own.
 void TopologyState::forget_vhost(const VhostRemoved& removed) {
   for (const auto& [name, queue] : catalog_.find_vhost(removed.name)->queues) {
     retire(queue->id);
-    auto owned = exclusive_.find(queue->owner);
-    if (owned == exclusive_.end()) continue;
-    owned->second.erase({removed.name, name});
-    if (owned->second.empty()) exclusive_.erase(owned);
+    disown(*queue);
   }
 }
 
+void TopologyState::note_slot(const std::string& vhost, const std::string& name, QueueId id) {
+const Vhost* in = catalog_.find_vhost(vhost);
+const CatalogQueue* known = in ? in->find_queue(name) : nullptr;
+if (!known || known->id != id) undo_->new_slots.push_back(id);
+}
+
 void TopologyState::undo_all() {
-  for (; !undo_.empty(); undo_.pop_last()) {
-    const Change& change = undo_.last();
-    if (const auto* queue = std::get_if<QueueRemoved>(&change)) release(queue->id);
-    if (const auto* put = std::get_if<QueueMembersPut>(&change)) {
-      const QueueId given = catalog_.find_vhost(put->vhost)->find_queue(put->name)->id;
-      if (given != put->id) release(given);
-    }
-    apply_to_catalog(change);
-  }
+if (!undo_) return;
+for (; !undo_->new_slots.empty(); undo_->new_slots.pop_back()) release(undo_->new_slots.back());
+catalog_ = undo_->catalog;
+exclusive_ = undo_->exclusive;
+undo_.reset();
 }
 
 // Other nodes look after their own.
@@ -309,15 +318,10 @@ void TopologyState::retire(QueueId id) {
 
 void TopologyState::apply_to_catalog(const Change& change) {
   if (const auto* put = std::get_if<QueuePut>(&change); put && put->owner.valid()) {
-    exclusive_[put->owner].emplace(put->record->vhost, put->record->name);
+    exclusive_.edit(put->owner).edit(put->stored_id) = put->record;
   }
   if (const auto* removed = std::get_if<QueueRemoved>(&change)) {
-    const CatalogQueue& queue = *catalog_.find_vhost(removed->vhost)->find_queue(removed->name);
-    auto owned = exclusive_.find(queue.owner);
-    if (owned != exclusive_.end()) {
-      owned->second.erase({removed->vhost, removed->name});
-      if (owned->second.empty()) exclusive_.erase(owned);
-    }
+    disown(*catalog_.find_vhost(removed->vhost)->find_queue(removed->name));
   }
   catalog_.apply(change);
 }

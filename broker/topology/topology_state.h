@@ -2,6 +2,9 @@
 // The topology thread's catalog and the definitions database, changed together: apply() any number
 // of times, then commit(). When the disk refuses, commit() puts the catalog back to what it was
 // after the last commit. One thread at a time.
+//
+// Until the commit, a pointer into the catalog stays valid unless its object is removed. But it may
+// show the state from before an apply(), so look the object up again to see a change.
 
 #include <map>
 #include <memory>
@@ -21,7 +24,6 @@
 #include "broker/topology/change_store.h"
 #include "broker/topology/node_states.h"
 #include "broker/topology/queue_slots.h"
-#include "broker/topology/undo_log.h"
 #include "broker/topology/vhost_defaults.h"
 
 namespace coney {
@@ -100,7 +102,20 @@ class TopologyState {
   std::vector<std::pair<std::string, std::string>> queues_of(ConnectionId owner) const;
 
  private:
-  QueueSettingsPtr settings_of(const QueueRecord& queue);
+  struct OwnerHash {
+std::size_t operator()(ConnectionId id) const { return std::size_t{id.slot} << 16 | static_cast<std::size_t>(id.shard); }
+};
+using ExclusiveQueues = SharedMap<ConnectionId, SharedMap<StoredQueueId, std::shared_ptr<const QueueRecord>>, OwnerHash>;
+// What a rollback returns to, and the slots that it releases.
+struct Undo {
+Catalog catalog;
+ExclusiveQueues exclusive;
+std::vector<QueueId> new_slots{};
+};
+
+void note_slot(const std::string& vhost, const std::string& name, QueueId id);
+void disown(const CatalogQueue& queue);
+QueueSettingsPtr settings_of(const QueueRecord& queue);
   void fill_in(Change& change);
   void settle_down(QueuePut& queue);
   QueueId slot_for(const QueuePut& queue);
@@ -132,12 +147,12 @@ class TopologyState {
   std::uint32_t short_backlog_ = 0;
   bool is_first_commit_ = true;
   std::optional<std::string> event_vhost_;
-  std::map<ConnectionId, std::set<std::pair<std::string, std::string>>> exclusive_;
+  ExclusiveQueues exclusive_;
   StoredQueueId last_queue_id_{};  // that a queue has or had
 
   // Since the last commit.
   Changes changes_;
-  UndoLog undo_{catalog_};
+  std::optional<Undo> undo_;
   ChangeAudit audit_{catalog_};
   std::map<std::string, std::vector<CompiledPolicy>> changed_policies_;  // as before, as now
   std::vector<QueueId> retired_;

@@ -9,8 +9,8 @@ namespace coney {
 
 // An earlier release may have imported any value.
 Limits quota_limits_of(const Vhost& vhost) {
-  const auto found = vhost.parameters.find(ParameterKey(kQuotaComponent, kQuotaName));
-  if (found == vhost.parameters.end() || check_parameter(*found->second)) return {};
+  const auto found = vhost.parameters->find(ParameterKey(kQuotaComponent, kQuotaName));
+  if (found == vhost.parameters->end() || check_parameter(*found->second)) return {};
   return limits_from_json(found->second->value);
 }
 

@@ -111,9 +111,9 @@ class Management final : public ServerExtension, private Services, private NodeL
 
   std::string_view name() const override { return "management"; }
 
-  void apply(std::shared_ptr<const Changes> changes) override {
-    mailbox_->post_steps([this, changes = std::move(changes), done = std::size_t{0}]() mutable {
-      return take(*changes, done);
+  void apply(const CatalogUpdatePtr& update) override {
+    mailbox_->post_steps([this, update, done = std::size_t{0}]() mutable {
+      return take(*update, done);
     });
   }
 
@@ -254,7 +254,7 @@ class Management final : public ServerExtension, private Services, private NodeL
   void hand_on_log();
   void show_views();
   void answer(Request request, Respond respond);
-  bool take(const Changes& changes, std::size_t& done);
+  bool take(const CatalogUpdate& update, std::size_t& done);
   Mailbox::Steps reading_of_statistics();
   void tick_statistics();
   NodeSample probe() const;
@@ -460,11 +460,12 @@ void Management::watch_certificates() {
 
 // ---- what exists ----
 
-// A step: an import has hundreds of thousands of them. They come in an order in which each is
-// complete with those before it. `done`: how many. False: all are.
-bool Management::take(const Changes& changes, std::size_t& done) {
+// A step: an import has hundreds of thousands of them. 
+// `done`: how many. False: all are.
+bool Management::take(const CatalogUpdate& update, std::size_t& done) {
+if (done == 0) directory_.apply(update);
+const Changes& changes = update.changes;
   const auto step = std::span(changes).subspan(done).first(std::min(kStep, changes.size() - done));
-  directory_.apply(step);
   events_.publish(step);
   done += step.size();
   if (done != changes.size()) return true;

@@ -14,6 +14,7 @@
 #include "mgmt-ui/node/resources.h"
 #include "tests/fuzz/check.h"
 #include "tests/support/admission.h"
+#include "tests/support/catalog_update.h"
 
 namespace coney::fuzz {
 
@@ -23,7 +24,7 @@ class ManagedState final : public management::Services {
     config_.node_name = config_.cluster_name = "rabbit@fuzz";
     apply_defaults(state_, config_.defaults);
     state_.commit();
-    directory_.apply(state_.take_changes());
+    directory_.apply(test::update_of(directory_.catalog(), state_.take_changes()));
   }
 
   const management::Directory& directory() const { return directory_; }
@@ -34,7 +35,7 @@ class ManagedState final : public management::Services {
     TopologyAnswer answer = execute(state_, command);
     if (answer.refused) state_.rollback();
     amqp::fuzz::check(!state_.commit(), "memory takes every change");
-    directory_.apply(state_.take_changes());
+    directory_.apply(test::update_of(directory_.catalog(), state_.take_changes()));
     state_.take_retired();  // The next commit would release their slots again.
     then(std::move(answer));
   }

@@ -16,9 +16,9 @@ namespace coney::test {
 class QueueNames final : public ServerExtension {
  public:
   std::string_view name() const override { return "queue names"; }
-  void apply(std::shared_ptr<const Changes> changes) override {
+  void apply(const CatalogUpdatePtr& update) override {
     const std::lock_guard lock(mutex_);
-    for (const Change& change : *changes) {
+    for (const Change& change : update->changes) {
       if (const auto* put = std::get_if<QueuePut>(&change)) ids_[put->record->name] = put->id;
     }
   }

@@ -47,7 +47,7 @@ FLOORS = {
     ],
     "broker/base": [
         ["websocket"],
-        ["erlang", "log", "pattern", "transport"],
+        ["erlang", "log", "pattern", "shared", "transport"],
         ["."],
     ],
     "broker/config": [

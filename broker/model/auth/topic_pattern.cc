@@ -1,6 +1,7 @@
 #include "broker/model/auth/topic_pattern.h"
 
 #include <utility>
+#include <unordered_map>
 
 namespace coney {
 namespace {
@@ -31,11 +32,11 @@ bool TopicPattern::matches(std::string_view routing_key,
 }
 
 const TopicPattern::Compiled& TopicPattern::for_client(std::string_view client_id) const {
-  const std::string id(client_id);
-  if (auto found = clients_.find(id); found != clients_.end()) return found->second;
-  if (clients_.size() == kClientsKept) clients_.clear();
-  Compiled made = compile(expand_topic_pattern(per_client_, {username_, vhost_, client_id}));
-  return clients_.emplace(id, std::move(made)).first->second;
+  thread_local std::unordered_map<std::string, Compiled> kept;
+const std::string expression = expand_topic_pattern(per_client_, {username_, vhost_, client_id});
+if (auto found = kept.find(expression); found != kept.end()) return found->second;
+if (kept.size() == kClientsKept) kept.clear();
+return kept.emplace(expression, compile(expression)).first->second;
 }
 
 }  // namespace coney

@@ -1,12 +1,11 @@
 #pragma once
 // The expression of a topic permission, with its variables (TopicVariables) replaced. {client_id}
 // is known only when a client asks: what it gives is compiled for the client and kept for a while.
-// One thread.
+// Any thread may match, and keeps its own compiled expressions.
 
 #include <optional>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 
 #include "broker/model/auth/permission_pattern.h"
 
@@ -14,9 +13,10 @@ namespace coney {
 
 class TopicPattern {
  public:
-  static constexpr std::size_t kClientsKept = 256;
+  static constexpr std::size_t kClientsKept = 1024;
 
-  // `known.client_id` is not looked at.
+  TopicPattern() = default;  // It matches nothing.
+// `known.client_id` is not looked at.
   TopicPattern(std::string_view expression, TopicVariables known);
 
   // Without a client id {client_id} stays in the expression as it is. What does not compile matches
@@ -30,7 +30,6 @@ class TopicPattern {
   std::string username_, vhost_;
   std::string per_client_;  // the expression, when it names {client_id}
   Compiled pattern_;
-  mutable std::unordered_map<std::string, Compiled> clients_;
 };
 
 }  // namespace coney

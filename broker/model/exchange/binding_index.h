@@ -1,7 +1,7 @@
 #pragma once
-// Which destinations an exchange sends a message to: one instance per exchange and shard, used by
-// that shard alone. It knows routing keys, binding arguments and the numbers that its owner gave to
-// queues and exchanges, nothing else.
+// Which destinations an exchange sends a message to: it knows routing keys, binding arguments and
+// the numbers that its owner gave to queues and exchanges, nothing else. Any number of threads may
+// call the const methods at once.
 
 #include <cstdint>
 #include <string_view>
@@ -9,6 +9,7 @@
 
 #include "amqp/table.h"
 #include "broker/model/exchange/routed_message.h"
+#include <memory>
 
 namespace coney {
 
@@ -20,6 +21,8 @@ using BindingNumber = std::uint64_t;
 class BindingIndex {
  public:
   virtual ~BindingIndex() = default;
+  // Takes constant time, because the copy shares what neither of the two changes.
+  virtual std::unique_ptr<BindingIndex> copy() const = 0;
 
   // REQUIRES: `arguments` passed the type's check_binding; the same (key, arguments, destination)
   // is added at most once. The same destination with another key or other arguments is another
@@ -29,8 +32,8 @@ class BindingIndex {
   // Removes what add() got with equal parameters; a binding that is not there is ignored.
   virtual void remove(std::string_view routing_key, const amqp::Table& arguments,
                       DestinationIndex destination) = 0;
-  // As add() and remove(), for types whose choice depends on the order of the bindings: one that is
-  // put back gets its old place. The others need not look at the number.
+  // As add() and remove(), for types whose choice depends on the order of the bindings. The others
+  // need not look at the number.
   virtual void add_numbered(std::string_view routing_key, const amqp::Table& arguments,
                             DestinationIndex destination, BindingNumber /*number*/) {
     add(routing_key, arguments, destination);

@@ -28,15 +28,14 @@ std::uint64_t hash_header(std::string_view headers, std::string_view name) {
   return erlang_hash(read_header_value(bytes).data);
 }
 
-std::uint64_t weight_of(std::string_view routing_key) {
-  constexpr auto kMax = ConsistentHashExchange::kMaxWeight;
+}  // namespace
+
+std::uint64_t ConsistentHashExchange::weight_of(std::string_view routing_key) const {
   const auto number = parse_decimal_text(routing_key);
   if (!number || number->negative) return 1;  // bindings that nobody checked
   const auto weight = static_cast<std::uint64_t>(number->value().value_or(INT64_MAX));
-  return std::clamp<std::uint64_t>(weight, 1, kMax);
+  return std::clamp<std::uint64_t>(weight, 1, kMaxWeight);
 }
-
-}  // namespace
 
 std::optional<ArgumentFault> check_consistent_hash_declare(const amqp::Table& exchange_arguments) {
   const amqp::Value* header = exchange_arguments.find("hash-header");
@@ -83,46 +82,6 @@ ConsistentHashExchange::ConsistentHashExchange(const amqp::Table& exchange_argum
   }
 }
 
-void ConsistentHashExchange::add(std::string_view routing_key, const amqp::Table& arguments,
-                                 DestinationIndex destination) {
-  const BindingNumber last = shares_.empty() ? 0 : shares_.back().number;
-  add_numbered(routing_key, arguments, destination, last + 1);
-}
-
-void ConsistentHashExchange::add_numbered(std::string_view routing_key, const amqp::Table&,
-                                          DestinationIndex destination, BindingNumber number) {
-  const auto behind = std::ranges::upper_bound(shares_, number, {}, &Share::number);
-  const auto at = shares_.insert(behind, {number, destination, weight_of(routing_key), 0});
-  number_buckets(static_cast<std::size_t>(at - shares_.begin()));
-}
-
-// The latest of equal ones, so that the fewest keys move.
-void ConsistentHashExchange::remove(std::string_view routing_key, const amqp::Table& arguments,
-                                    DestinationIndex destination) {
-  const std::uint64_t weight = weight_of(routing_key);
-  const auto found = std::find_if(shares_.rbegin(), shares_.rend(), [&](const Share& share) {
-    return share.destination == destination && share.weight == weight;
-  });
-  if (found == shares_.rend()) return;
-  remove_numbered(routing_key, arguments, destination, found->number);
-}
-
-void ConsistentHashExchange::remove_numbered(std::string_view, const amqp::Table&, DestinationIndex,
-                                             BindingNumber number) {
-  const auto found = std::ranges::lower_bound(shares_, number, {}, &Share::number);
-  if (found == shares_.end() || found->number != number) return;
-  const auto next = shares_.erase(found);
-  number_buckets(static_cast<std::size_t>(next - shares_.begin()));
-}
-
-void ConsistentHashExchange::number_buckets(std::size_t from) {
-  std::uint64_t end = from == 0 ? 0 : shares_[from - 1].end;
-  for (std::size_t i = from; i < shares_.size(); ++i) {
-    end += shares_[i].weight;
-    shares_[i].end = end;
-  }
-}
-
 void ConsistentHashExchange::match(std::string_view routing_key, std::string_view headers,
                                    std::vector<DestinationIndex>& out) const {
   route({.keys = {&routing_key, 1}, .headers = headers}, out);
@@ -130,9 +89,7 @@ void ConsistentHashExchange::match(std::string_view routing_key, std::string_vie
 
 void ConsistentHashExchange::route(const RoutedMessage& message,
                                    std::vector<DestinationIndex>& out) const {
-  if (shares_.empty()) return;
-  const std::uint64_t bucket = jump_hash(hash_key(message), shares_.back().end);
-  out.push_back(std::ranges::upper_bound(shares_, bucket, {}, &Share::end)->destination);
+  if (!empty()) out.push_back(owner_of(jump_hash(hash_key(message), bucket_count())));
 }
 
 std::uint64_t ConsistentHashExchange::hash_key(const RoutedMessage& message) const {

@@ -10,8 +10,8 @@
 #include <string_view>
 #include <vector>
 
-#include "broker/model/exchange/binding_index.h"
 #include "broker/model/exchange/exchange_type.h"
+#include "broker/model/exchange/weighted_bindings.h"
 
 namespace coney {
 
@@ -21,7 +21,7 @@ std::optional<ArgumentFault> check_consistent_hash_declare(const amqp::Table& ex
 // The binding key is the destination's weight: a positive decimal integer.
 std::optional<ArgumentFault> check_consistent_hash_binding(const BindingCheck& binding);
 
-class ConsistentHashExchange final : public BindingIndex {
+class ConsistentHashExchange final : public WeightedBindings {
  public:
   // Larger weights count as this one.
   static constexpr std::uint64_t kMaxWeight = INT32_MAX;
@@ -30,36 +30,21 @@ class ConsistentHashExchange final : public BindingIndex {
   static std::unique_ptr<BindingIndex> make(const amqp::Table& exchange_arguments);
   explicit ConsistentHashExchange(const amqp::Table& exchange_arguments);
 
-  void add(std::string_view routing_key, const amqp::Table& arguments,
-           DestinationIndex destination) override;
-  void remove(std::string_view routing_key, const amqp::Table& arguments,
-              DestinationIndex destination) override;
-  void add_numbered(std::string_view routing_key, const amqp::Table& arguments,
-                    DestinationIndex destination, BindingNumber number) override;
-  void remove_numbered(std::string_view routing_key, const amqp::Table& arguments,
-                       DestinationIndex destination, BindingNumber number) override;
+  std::unique_ptr<BindingIndex> copy() const override { return std::make_unique<ConsistentHashExchange>(*this); }
   void match(std::string_view routing_key, std::string_view headers,
              std::vector<DestinationIndex>& out) const override;
   void route(const RoutedMessage& message, std::vector<DestinationIndex>& out) const override;
   bool decided_by_keys() const override { return source_ == Source::kRoutingKey; }
-  bool empty() const override { return shares_.empty(); }
 
  private:
-  // A binding has the buckets in front of `end` that the one before it has not.
-  struct Share {
-    BindingNumber number;
-    DestinationIndex destination;
-    std::uint64_t weight;
-    std::uint64_t end;
-  };
   enum class Source : std::uint8_t { kRoutingKey, kHeader, kCorrelationId, kMessageId, kTimestamp };
 
   std::uint64_t hash_key(const RoutedMessage& message) const;
-  void number_buckets(std::size_t from);
+  std::uint64_t weight_of(std::string_view routing_key) const override;
+bool counts_destinations_once() const override { return false; }
 
   Source source_ = Source::kRoutingKey;
   std::string header_;
-  std::vector<Share> shares_;  // by number
 };
 
 }  // namespace coney

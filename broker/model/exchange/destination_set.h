@@ -2,14 +2,14 @@
 // The destinations that share one routing key, pattern or argument table. Counts how often each was
 // added, because bindings that differ only in what the index does not look at share an entry.
 // Small: 16 bytes for none or one destination, which is what almost every key has. Adding and
-// removing stay O(1) with 100,000 destinations.
+// removing stay cheap with 100,000 destinations.
 
-#include <boost/unordered/unordered_flat_map.hpp>
 #include <cstdint>
-#include <memory>
 #include <vector>
 
 #include "broker/model/exchange/binding_index.h"
+#include "broker/base/shared/shared_map.h"
+#include "broker/base/shared/shared_vector.h"
 
 namespace coney {
 
@@ -34,8 +34,8 @@ class DestinationSet {
     std::uint32_t uses;
   };
   struct Many {
-    std::vector<Member> members;
-    boost::unordered_flat_map<DestinationIndex, std::uint32_t> positions;  // from kIndexedFrom on
+    SharedVector<Member> members;
+    SharedMap<DestinationIndex, std::uint32_t> positions;  // from kIndexedFrom on
   };
   static constexpr std::size_t kIndexedFrom = 32;
 
@@ -46,7 +46,7 @@ class DestinationSet {
 
   DestinationIndex single_ = 0;
   std::uint32_t single_uses_ = 0;  // 0: nothing here, look at many_
-  std::unique_ptr<Many> many_;     // set while there are two or more
+  Shared<Many> many_;     // set while there are two or more
 };
 
 }  // namespace coney

@@ -8,22 +8,19 @@ std::unique_ptr<BindingIndex> DirectExchange::make(const amqp::Table&) {
 
 void DirectExchange::add(std::string_view routing_key, const amqp::Table&,
                          DestinationIndex destination) {
-  auto found = keys_.find(routing_key);
-  if (found == keys_.end()) found = keys_.emplace(routing_key, DestinationSet{}).first;
-  found->second.add(destination);
+  keys_.edit(routing_key).add(destination);
 }
 
 void DirectExchange::remove(std::string_view routing_key, const amqp::Table&,
                             DestinationIndex destination) {
-  auto found = keys_.find(routing_key);
-  if (found == keys_.end()) return;
-  found->second.remove(destination);
-  if (found->second.empty()) keys_.erase(found);
+  DestinationSet& destinations = keys_.edit(routing_key);
+destinations.remove(destination);
+if (destinations.empty()) keys_.erase(routing_key);
 }
 
 void DirectExchange::match(std::string_view routing_key, std::string_view,
                            std::vector<DestinationIndex>& out) const {
-  if (auto found = keys_.find(routing_key); found != keys_.end()) found->second.append_to(out);
+  if (const DestinationSet* found = keys_.find(routing_key)) found->append_to(out);
 }
 
 }  // namespace coney

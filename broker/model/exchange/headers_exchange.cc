@@ -87,23 +87,21 @@ std::optional<ArgumentFault> HeadersExchange::check_arguments(
 
 void HeadersExchange::add(std::string_view, const amqp::Table& arguments,
                           DestinationIndex destination) {
-  std::string key = encoded(arguments);
-  auto found = by_arguments_.find(key);
-  if (found == by_arguments_.end()) {
-    found = by_arguments_.emplace(std::move(key), file(compile(arguments))).first;
-  }
-  patterns_[found->second].destinations.add(destination);
+  const std::string key = encoded(arguments);
+const PatternId* found = by_arguments_.find(key);
+const PatternId id = found ? *found : by_arguments_.edit(key) = file(compile(arguments));
+patterns_.edit(id).edit().destinations.add(destination);
 }
 
 void HeadersExchange::remove(std::string_view, const amqp::Table& arguments,
                              DestinationIndex destination) {
-  auto found = by_arguments_.find(encoded(arguments));
-  if (found == by_arguments_.end()) return;
-  PatternId id = found->second;
-  patterns_[id].destinations.remove(destination);
-  if (!patterns_[id].destinations.empty()) return;
-  take_out(id);
-  by_arguments_.erase(found);
+  const std::string key = encoded(arguments);
+const PatternId* found = by_arguments_.find(key);
+if (!found) return;
+patterns_.edit(*found).edit().destinations.remove(destination);
+if (!patterns_[*found]->destinations.empty()) return;
+take_out(*found);
+by_arguments_.erase(key);
 }
 
 void HeadersExchange::match(std::string_view, std::string_view headers,
@@ -119,10 +117,11 @@ void HeadersExchange::match(std::string_view, std::string_view headers,
 
 void HeadersExchange::match_place(std::uint64_t place, const HeaderList& headers,
                                   std::vector<DestinationIndex>& out) const {
-  auto found = by_place_.find(place);
-  if (found == by_place_.end()) return;
-  for (PatternId id : found->second) {
-    if (matches(patterns_[id], headers)) patterns_[id].destinations.append_to(out);
+  const auto* found = by_place_.find(place);
+if (!found) return;
+for (PatternId id : *found) {
+const Pattern& pattern = *patterns_[id];
+if (matches(pattern, headers)) pattern.destinations.append_to(out);
   }
 }
 
@@ -168,33 +167,27 @@ HeadersExchange::Places HeadersExchange::choose_places(const Pattern& pattern) c
   if (pattern.any) return places;
   if (places.empty()) return {kEverywhere};
   auto crowd = [&](std::uint64_t place) {
-    auto found = by_place_.find(place);
-    return found == by_place_.end() ? 0 : found->second.size();
+    const auto* found = by_place_.find(place);
+return found ? found->size() : 0;
   };
   return {*std::ranges::min_element(places, {}, crowd)};
 }
 
 HeadersExchange::PatternId HeadersExchange::file(Pattern pattern) {
   pattern.places = choose_places(pattern);
-  if (free_.empty()) {
-    free_.push_back(static_cast<PatternId>(patterns_.size()));
-    patterns_.emplace_back();
-  }
-  PatternId id = free_.back();
-  free_.pop_back();
-  for (std::uint64_t place : pattern.places) by_place_[place].push_back(id);
-  patterns_[id] = std::move(pattern);
+  const PatternId id = patterns_.add({});
+for (std::uint64_t place : pattern.places) by_place_.edit(place).insert(id);
+patterns_.edit(id).edit() = std::move(pattern);
   return id;
 }
 
 void HeadersExchange::take_out(PatternId id) {
-  for (std::uint64_t place : patterns_[id].places) {
-    auto found = by_place_.find(place);
-    std::erase(found->second, id);
-    if (found->second.empty()) by_place_.erase(found);
-  }
-  patterns_[id] = {};
-  free_.push_back(id);
+  for (std::uint64_t place : patterns_[id]->places) {
+SharedSet<PatternId>& there = by_place_.edit(place);
+there.erase(id);
+if (there.empty()) by_place_.erase(place);
+}
+patterns_.remove(id);
 }
 
 }  // namespace coney

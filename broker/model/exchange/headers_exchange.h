@@ -7,7 +7,6 @@
 // Bindings with equal arguments form one pattern. A pattern is filed under header values that a
 // message must have to match it, so a message is compared with few of them, not with all.
 
-#include <boost/unordered/unordered_flat_map.hpp>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -17,7 +16,7 @@
 #include "broker/model/arguments/argument_fault.h"
 #include "broker/model/exchange/binding_index.h"
 #include "broker/model/exchange/destination_set.h"
-#include "broker/model/exchange/text_map.h"
+#include "broker/base/shared/shared_map.h"
 #include "broker/model/message/header_value.h"
 
 namespace coney {
@@ -28,6 +27,7 @@ class HeadersExchange final : public BindingIndex {
   // The fault of an x-match that is not one of the four words.
   static std::optional<ArgumentFault> check_arguments(const amqp::Table& binding_arguments);
 
+  std::unique_ptr<BindingIndex> copy() const override { return std::make_unique<HeadersExchange>(*this); }
   void add(std::string_view routing_key, const amqp::Table& arguments,
            DestinationIndex destination) override;
   void remove(std::string_view routing_key, const amqp::Table& arguments,
@@ -69,10 +69,9 @@ class HeadersExchange final : public BindingIndex {
   void match_place(std::uint64_t place, const HeaderList& headers,
                    std::vector<DestinationIndex>& out) const;
 
-  std::vector<Pattern> patterns_;
-  std::vector<PatternId> free_;
+  SharedSlots<Shared<Pattern>> patterns_;
   TextMap<PatternId> by_arguments_;  // by encoded arguments
-  boost::unordered_flat_map<std::uint64_t, std::vector<PatternId>> by_place_;
+  SharedMap<std::uint64_t, SharedSet<PatternId>> by_place_;
 };
 
 }  // namespace coney

@@ -5,11 +5,11 @@
 
 #include <memory>
 #include <optional>
-#include <random>
 
 #include "broker/model/exchange/binding_index.h"
 #include "broker/model/exchange/destination_set.h"
 #include "broker/model/exchange/exchange_type.h"
+#include <atomic>
 
 namespace coney {
 
@@ -20,8 +20,9 @@ class RandomExchange final : public BindingIndex {
  public:
   static std::unique_ptr<BindingIndex> make(const amqp::Table& exchange_arguments);
   // Equal seeds make equal choices.
-  explicit RandomExchange(std::uint64_t seed) : generator_(seed) {}
+  explicit RandomExchange(std::uint64_t seed) : state_(std::make_shared<std::atomic<std::uint64_t>>(seed)) {}
 
+  std::unique_ptr<BindingIndex> copy() const override { return std::make_unique<RandomExchange>(*this); }
   void add(std::string_view routing_key, const amqp::Table& arguments,
            DestinationIndex destination) override;
   void remove(std::string_view routing_key, const amqp::Table& arguments,
@@ -34,7 +35,7 @@ class RandomExchange final : public BindingIndex {
 
  private:
   DestinationSet destinations_;
-  mutable std::minstd_rand generator_;  // small and fast; nothing is secret here
+  std::shared_ptr<std::atomic<std::uint64_t>> state_;  // Of SplitMix64; nothing is secret here.
 };
 
 }  // namespace coney

@@ -37,7 +37,7 @@ std::optional<ArgumentFault> check_regex_binding(const BindingCheck& binding) {
 }
 
 struct RegexExchange::Block {
-  std::unique_ptr<re2::RE2::Set> set;  // null: more than the memory allows
+  std::shared_ptr<re2::RE2::Set> set;  // null: more than the memory allows
   std::vector<PatternId> patterns;     // by their numbers in the set; kNone: gone
   std::size_t live = 0;
 };
@@ -47,50 +47,48 @@ std::unique_ptr<BindingIndex> RegexExchange::make(const amqp::Table&) {
 }
 
 RegexExchange::RegexExchange() = default;
+RegexExchange::RegexExchange(const RegexExchange& other) = default;
 RegexExchange::~RegexExchange() = default;
+
+std::unique_ptr<BindingIndex> RegexExchange::copy() const {
+return std::make_unique<RegexExchange>(*this);
+}
 
 void RegexExchange::add(std::string_view routing_key, const amqp::Table&,
                         DestinationIndex destination) {
-  auto found = by_expression_.find(routing_key);
-  if (found == by_expression_.end()) {
-    if (free_.empty()) {
-      free_.push_back(static_cast<PatternId>(patterns_.size()));
-      patterns_.emplace_back();
-    }
-    const PatternId id = free_.back();
-    free_.pop_back();
-    patterns_[id].expression = routing_key;
-    found = by_expression_.emplace(std::string(routing_key), id).first;
-    file(id);
-  }
-  patterns_[found->second].destinations.add(destination);
+  if (!by_expression_.contains(routing_key)) {
+const PatternId id = by_expression_.edit(routing_key) = patterns_.add({});
+edit(id).expression = routing_key;
+file(id);
+}
+edit(*by_expression_.find(routing_key)).destinations.add(destination);
 }
 
 void RegexExchange::remove(std::string_view routing_key, const amqp::Table&,
                            DestinationIndex destination) {
-  const auto found = by_expression_.find(routing_key);
-  if (found == by_expression_.end()) return;
-  const PatternId id = found->second;
-  patterns_[id].destinations.remove(destination);
-  if (!patterns_[id].destinations.empty()) return;
-  by_expression_.erase(found);
+  const PatternId* found = by_expression_.find(routing_key);
+if (!found) return;
+const PatternId id = *found;
+edit(id).destinations.remove(destination);
+  if (!patterns_[id]->destinations.empty()) return;
+  by_expression_.erase(routing_key);
   take_out(id);
 }
 
 void RegexExchange::match(std::string_view routing_key, std::string_view,
                           std::vector<DestinationIndex>& out) const {
-  for (const auto& block : blocks_) match_block(*block, routing_key, out);
-  for (PatternId id : apart_) match_alone(patterns_[id], routing_key, out);
-  for (PatternId id : latest_) match_alone(patterns_[id], routing_key, out);
+  blocks_.for_each([&](const Shared<Block>& block) { match_block(*block, routing_key, out); });
+  for (PatternId id : apart_) match_alone(*patterns_[id], routing_key, out);
+  for (PatternId id : latest_) match_alone(*patterns_[id], routing_key, out);
 }
 
 void RegexExchange::match_alone(const Binding& pattern, std::string_view routing_key,
                                 std::vector<DestinationIndex>& out) const {
-  if (!pattern.alone) {
+  const Pattern& alone = pattern.alone.get([&pattern] {
     auto compiled = Pattern::compile(pattern.expression, kRules);
-    pattern.alone = compiled ? std::move(*compiled) : Pattern();
-  }
-  if (pattern.alone->matches(routing_key)) pattern.destinations.append_to(out);
+    return compiled ? std::move(*compiled) : Pattern();
+});
+if (alone.matches(routing_key)) pattern.destinations.append_to(out);
 }
 
 void RegexExchange::match_block(const Block& block, std::string_view routing_key,
@@ -102,59 +100,61 @@ void RegexExchange::match_block(const Block& block, std::string_view routing_key
     if (error.kind == re2::RE2::Set::kNoError) {
       for (int number : matched) {
         const PatternId id = block.patterns[static_cast<std::size_t>(number)];
-        if (id != kNone) patterns_[id].destinations.append_to(out);
+        if (id != kNone) patterns_[id]->destinations.append_to(out);
       }
       return;
     }
   }
   for (PatternId id : block.patterns) {
-    if (id != kNone) match_alone(patterns_[id], routing_key, out);
+    if (id != kNone) match_alone(*patterns_[id], routing_key, out);
   }
 }
 
 void RegexExchange::file(PatternId id) {
-  patterns_[id].block = kNone;
+  edit(id).block = kNone;
   latest_.push_back(id);
   if (latest_.size() == kBlock) seal_block();
 }
 
 void RegexExchange::seal_block() {
-  auto block = std::make_unique<Block>();
-  block->set = std::make_unique<re2::RE2::Set>(options(kBlock), re2::RE2::ANCHOR_BOTH);
+  Shared<Block> sealed;
+Block* const block = &sealed.edit();
+  block->set = std::make_shared<re2::RE2::Set>(options(kBlock), re2::RE2::ANCHOR_BOTH);
   for (PatternId id : std::exchange(latest_, {})) {
-    if (block->set->Add(piece(patterns_[id].expression), nullptr) < 0) {
-      apart_.push_back(id);
+    if (block->set->Add(piece(patterns_[id]->expression), nullptr) < 0) {
+      apart_.insert(id);
       continue;
     }
-    patterns_[id].alone.reset();
-    patterns_[id].block = static_cast<std::uint32_t>(blocks_.size());
+    edit(id).alone.reset();
+    edit(id).block = static_cast<std::uint32_t>(blocks_.size());
     block->patterns.push_back(id);
   }
   block->live = block->patterns.size();
   if (block->live == 0) return;
   if (!block->set->Compile()) block->set.reset();
-  blocks_.push_back(std::move(block));
+  blocks_.push_back(std::move(sealed));
 }
 
 void RegexExchange::take_out(PatternId id) {
-  const std::uint32_t number = std::exchange(patterns_[id], {}).block;
-  free_.push_back(id);
+  const std::uint32_t number = patterns_[id]->block;
+patterns_.remove(id);
   if (number == kNone) {
-    if (std::erase(latest_, id) == 0) std::erase(apart_, id);
+    if (std::erase(latest_, id) == 0) apart_.erase(id);
     return;
   }
-  Block& block = *blocks_[number];
+  Block& block = blocks_.edit(number).edit();
   *std::ranges::find(block.patterns, id) = kNone;
   if (--block.live <= kBlock / 4) dissolve_block(number);
 }
 
 // What is left of it joins the latest.
 void RegexExchange::dissolve_block(std::uint32_t number) {
-  const auto gone = std::exchange(blocks_[number], std::move(blocks_.back()));
+  const Shared<Block> last = blocks_.back();
+const Shared<Block> gone = std::exchange(blocks_.edit(number), last);
   blocks_.pop_back();
   if (number < blocks_.size()) {
     for (PatternId id : blocks_[number]->patterns) {
-      if (id != kNone) patterns_[id].block = number;
+      if (id != kNone) edit(id).block = number;
     }
   }
   for (PatternId id : gone->patterns) {

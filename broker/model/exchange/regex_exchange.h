@@ -17,7 +17,8 @@
 #include "broker/model/exchange/binding_index.h"
 #include "broker/model/exchange/destination_set.h"
 #include "broker/model/exchange/exchange_type.h"
-#include "broker/model/exchange/text_map.h"
+#include "broker/base/shared/shared_map.h"
+#include "broker/base/shared/lazy.h"
 
 namespace coney {
 
@@ -30,8 +31,10 @@ class RegexExchange final : public BindingIndex {
 
   static std::unique_ptr<BindingIndex> make(const amqp::Table& exchange_arguments);
   RegexExchange();
+RegexExchange(const RegexExchange& other);
   ~RegexExchange() override;
 
+  std::unique_ptr<BindingIndex> copy() const override;
   void add(std::string_view routing_key, const amqp::Table& arguments,
            DestinationIndex destination) override;
   void remove(std::string_view routing_key, const amqp::Table& arguments,
@@ -50,7 +53,7 @@ class RegexExchange final : public BindingIndex {
     DestinationSet destinations;
     // Made when it is needed: of patterns in no block, and where memory for a block's automaton is
     // short.
-    mutable std::optional<Pattern> alone;
+    Lazy<Pattern> alone;
     std::uint32_t block = kNone;  // its number; kNone: among the latest or apart
   };
 
@@ -58,17 +61,17 @@ class RegexExchange final : public BindingIndex {
                    std::vector<DestinationIndex>& out) const;
   void match_block(const Block& block, std::string_view routing_key,
                    std::vector<DestinationIndex>& out) const;
-  void file(PatternId id);
+  Binding& edit(PatternId id) { return patterns_.edit(id).edit(); }
+void file(PatternId id);
   void seal_block();
   void take_out(PatternId id);
   void dissolve_block(std::uint32_t number);
 
-  std::vector<Binding> patterns_;
-  std::vector<PatternId> free_;
+  SharedSlots<Shared<Binding>> patterns_;
   TextMap<PatternId> by_expression_;
-  std::vector<std::unique_ptr<Block>> blocks_;
+  SharedVector<Shared<Block>> blocks_;
   std::vector<PatternId> latest_;
-  std::vector<PatternId> apart_;  // in no automaton
+  SharedSet<PatternId> apart_;  // in no automaton
 };
 
 }  // namespace coney

@@ -1,7 +1,7 @@
 #pragma once
 // The policies of a vhost, or its operator policies, compiled and in the order in which they are
-// tried: the highest priority first, of equal ones the name that sorts first. Used by one thread at
-// a time; pointers live until the policy is put again or removed.
+// tried: the highest priority first, of equal ones the name that sorts first. Any thread may match;
+// pointers live until the policy is put again or removed.
 
 #include <cstdint>
 #include <memory>

@@ -163,7 +163,7 @@ void StreamQueries::route(const Route& request) {
       check_access(client_, exchange_question(vhost, Access::kWrite, request.super_stream)));
   if (!exchange) return;
   if (request.routing_key.size() > UINT8_MAX) return wire_.reply(Code::kOk);
-  Catalog& catalog = client_.catalog();
+  RoutingCatalog& catalog = client_.catalog();
   std::vector<QueueId> queues;
   catalog.route(client_.vhost(), *exchange, {.keys = {&request.routing_key, 1}}, queues);
   Names names;

@@ -15,7 +15,7 @@
 #include "broker/model/stats/shard_counters.h"
 #include "broker/queue/interfaces/queue_call.h"
 #include "broker/queue/interfaces/queue_client.h"
-#include "broker/topology/catalog.h"
+#include "broker/topology/routing_catalog.h"
 
 namespace coney {
 
@@ -50,7 +50,7 @@ class QueueHost {
 
   ShardId id() const { return id_; }
   const Config& config() const { return config_; }
-  Catalog& catalog() {
+  RoutingCatalog& catalog() {
     check_thread();
     return catalog_;
   }
@@ -118,7 +118,7 @@ class QueueHost {
  protected:
   const ShardId id_;
   const Config& config_;
-  Catalog catalog_;
+  RoutingCatalog catalog_;
   ShardCounters counters_;
   Clock::time_point now_;
   std::shared_ptr<MessageTap> tap_;

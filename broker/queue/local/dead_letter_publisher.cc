@@ -21,7 +21,7 @@ std::uint64_t letter_window(const QueueJournal& journal) {
 }
 
 // The target queues of a dead letter, without those that would form an endless cycle.
-std::vector<QueueId> destinations(Catalog& catalog, const Vhost& vhost, const Exchange& exchange,
+std::vector<QueueId> destinations(RoutingCatalog& catalog, const Vhost& vhost, const Exchange& exchange,
                                   const Message& dead, const Death& death) {
   std::vector<QueueId> queues;
   const auto header = dead.header().substr(amqp::kContentHeaderSize);

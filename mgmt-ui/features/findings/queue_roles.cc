@@ -93,7 +93,7 @@ const QueueRoles::Queues& QueueRoles::targets_of(const CatalogQueue& source) {
   const Exchange* exchange = is_new ? vhost_.find_exchange(known->first.first) : nullptr;
   if (!exchange) return known->second;
   if (key && (!exchange->index || exchange->index->decided_by_keys())) {
-    const auto queues = queues_for_key(services_, catalog_, vhost_, *exchange, *key);
+    const auto queues = queues_for_key(catalog_, vhost_, *exchange, *key);
     known->second.insert(queues.begin(), queues.end());
   } else {
     add_bound_queues(*exchange, known->second);

@@ -67,7 +67,7 @@ bool UnroutableWatch::is_unbound(const UnroutableTable::Row& row, Millisecond& b
   const Vhost* vhost = catalog_.find_vhost(row.sender->vhost);
   const Exchange* exchange = vhost ? vhost->find_exchange(row.messages.exchange) : nullptr;
   if (!exchange || may_go_unrouted(*vhost, row.messages, *row.sender) ||
-      !queues_for_key(services_, catalog_, *vhost, *exchange, row.messages.routing_key).empty())
+      !queues_for_key(catalog_, *vhost, *exchange, row.messages.routing_key).empty())
     bound_at = services_.statistics().now();
   return row.last_at > bound_at;
 }

@@ -5,7 +5,7 @@ namespace coney::management::findings {
 void VhostThresholds::refresh(const Vhost& vhost) {
   if (matches_.size() > 2 * vhost.queues.size()) matches_.clear();  // Most of them were deleted.
   std::vector<std::shared_ptr<const ParameterRecord>> parameters;
-  for (const auto& [key, parameter] : vhost.parameters) {
+  for (const auto& [key, parameter] : *vhost.parameters) {
     if (key.first == kThresholdComponent) parameters.push_back(parameter);
   }
   if (parameters == parameters_) return;

@@ -35,7 +35,7 @@ bool can_move_in(const Vhost& vhost, const CatalogQueue& queue) {
   const QueueRecord& record = *queue.record;
   return !record.exclusive && !record.auto_delete && record.type != "stream" &&
          !queue.is_of_exchange() && json_text(record.name) == record.name &&
-         !vhost.parameters.contains({"shovel", std::string(kMoveShovelPrefix) + record.name});
+         !vhost.parameters->contains({"shovel", std::string(kMoveShovelPrefix) + record.name});
 }
 
 // The queues have to exist at both ends, so that a wrong vhost or pattern creates none.

@@ -44,7 +44,7 @@ Reply explain_exchange(Call& call) {
   const Exchange* exchange =
       vhost ? vhost->find_exchange(exchange_name(call.name("name"))) : nullptr;
   if (!exchange) return no_such_object();
-  return show_explanation(call, explain(*exchange->record, vhost->policies));
+  return show_explanation(call, explain(*exchange->record, *vhost->policies));
 }
 
 }  // namespace

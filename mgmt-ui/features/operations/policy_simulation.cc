@@ -138,9 +138,9 @@ Reply simulate_policy(Call& call) {
   const bool is_deletion = body->flag("deleted", false);
   if (body->faults().any()) return bad_request(body->faults());
   if (is_deletion) {
-    const PolicyPtr* policy = vhost->policies.list(is_operator).find(call.name("name"));
+    const PolicyPtr* policy = vhost->policies->list(is_operator).find(call.name("name"));
     if (!policy) return no_such_object();
-    return simulate(call, is_operator, PolicySimulation::of_deletion(vhost->policies, *policy));
+    return simulate(call, is_operator, PolicySimulation::of_deletion(*vhost->policies, *policy));
   }
   for (std::string_view key : {"pattern", "definition"}) body->any(key);
   if (body->faults().any()) return bad_request(body->faults());
@@ -148,7 +148,7 @@ Reply simulate_policy(Call& call) {
       .vhost = call.name("vhost"), .is_operator = is_operator, .name = call.name("name")};
   auto policy = policy_from_json(body->object(), std::move(named));
   if (!policy) return bad_request(json::string(policy.error().reason));
-  return simulate(call, is_operator, PolicySimulation::of_put(vhost->policies, std::move(*policy)));
+  return simulate(call, is_operator, PolicySimulation::of_put(*vhost->policies, std::move(*policy)));
 }
 
 }  // namespace

@@ -20,7 +20,7 @@ json::object idle_row(std::string_view component, const std::string& vhost, cons
 
 void add_idle(const Vhost& vhost, std::vector<json::object>& rows) {
   const std::string& name = vhost.record->name;
-  for (const auto& [key, parameter] : vhost.parameters) {
+  for (const auto& [key, parameter] : *vhost.parameters) {
     if (const auto reason = why_without_effect(*parameter)) {
       rows.push_back(idle_row(parameter->component, name, parameter->name, *reason));
     }

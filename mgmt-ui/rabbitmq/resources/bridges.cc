@@ -84,7 +84,7 @@ Reply restart_bridge(Call& call) {
 const ParameterRecord* shovel_of_path(const Call& call) {
   const Vhost* vhost = call.vhost();
   const ParameterKey key{"shovel", call.name("name")};
-  return vhost && vhost->parameters.contains(key) ? vhost->parameters.at(key).get() : nullptr;
+  return vhost && vhost->parameters->contains(key) ? vhost->parameters->at(key).get() : nullptr;
 }
 
 Reply show_shovel(Call& call) {

@@ -279,7 +279,7 @@ QueueHealthView queue_health_view(const Call& call, const QueueEntry& entry) {
   QueueHealthView view{
       .is_running = queue_state(call, queue) == "running",
       .arguments = queue.record->arguments,
-      .policy = explain(*queue.record, entry.vhost->policies).effective_policy_definition};
+      .policy = explain(*queue.record, *entry.vhost->policies).effective_policy_definition};
   if (without_statistics(call) || lacks_statistics(call, queue)) return view;
   const QueueStats& stats = stats_of(call, queue);
   const bool has_consumers = stats.gauges.consumers != 0;

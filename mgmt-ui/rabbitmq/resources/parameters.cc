@@ -34,12 +34,12 @@ void add_rows(const Vhost& vhost, std::string_view component, std::vector<json::
   const auto wanted = [&](std::string_view one) { return component.empty() || one == component; };
   const std::string& name = vhost.record->name;
   if (wanted(kOperatorPolicy)) {
-    for (const CompiledPolicy& policy : vhost.policies.operators) {
+    for (const CompiledPolicy& policy : vhost.policies->operators) {
       rows.push_back(
           row(policy_to_json(*policy.record()), name, kOperatorPolicy, policy.record()->name));
     }
   }
-  for (const auto& [key, record] : vhost.parameters) {
+  for (const auto& [key, record] : *vhost.parameters) {
     if (wanted(key.first)) rows.push_back(parameter_row(*record));
   }
   json::object limits = limits_to_json(*vhost.record);

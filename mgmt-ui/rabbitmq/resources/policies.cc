@@ -17,7 +17,7 @@ namespace {
 using Policies = std::vector<PolicyPtr>;
 
 void add_records(const Vhost& vhost, bool is_operator, Policies& records) {
-  for (const CompiledPolicy& policy : vhost.policies.list(is_operator)) {
+  for (const CompiledPolicy& policy : vhost.policies->list(is_operator)) {
     records.push_back(policy.record());
   }
 }
@@ -42,7 +42,7 @@ Reply list_policies_of_vhost(Call& call) {
 
 const PolicyPtr* policy_of(const Call& call, bool is_operator) {
   const Vhost* vhost = call.vhost();
-  return vhost ? vhost->policies.list(is_operator).find(call.name("name")) : nullptr;
+  return vhost ? vhost->policies->list(is_operator).find(call.name("name")) : nullptr;
 }
 
 template <bool is_operator>

@@ -68,7 +68,7 @@ SortKey policy_key(const PolicyRecord* policy) {
 }
 
 PolicyMatch policies_of(const QueueEntry& entry) {
-  return entry.vhost->policies.match_queue(entry.queue->record->name, entry.queue->settings->type);
+  return entry.vhost->policies->match_queue(entry.queue->record->name, entry.queue->settings->type);
 }
 
 bool is(QueueType type, const QueueEntry& entry) {
@@ -208,7 +208,7 @@ SortKey QueueOrder::effective_policy(const QueueEntry& entry) {
   const PolicyMatch match = policies_of(entry);
   const auto [place, is_new] = definitions_.try_emplace({match.user, match.operators});
   if (is_new) {
-    const Explanation explanation = explain(*entry.queue->record, entry.vhost->policies);
+    const Explanation explanation = explain(*entry.queue->record, *entry.vhost->policies);
     place->second = json::serialize(table_to_json(explanation.effective_policy_definition));
   }
   return place->second;

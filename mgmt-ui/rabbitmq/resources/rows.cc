@@ -69,7 +69,7 @@ void add_policies(const QueueEntry& entry, const Columns& columns, json::object&
   constexpr std::string_view kFields[] = {"policy", "operator_policy",
                                           "effective_policy_definition"};
   if (std::ranges::none_of(kFields, [&](auto field) { return columns.wants(field); })) return;
-  const Explanation explanation = explain(*entry.queue->record, entry.vhost->policies);
+  const Explanation explanation = explain(*entry.queue->record, *entry.vhost->policies);
   row["policy"] = name_or_null(explanation.policy);
   row["operator_policy"] = name_or_null(explanation.operator_policy);
   row["effective_policy_definition"] = table_to_json(explanation.effective_policy_definition);
@@ -192,7 +192,7 @@ json::object exchange_row(const Call&, const ExchangeEntry& entry, const Columns
                    {"internal", record.internal},
                    {"arguments", table_to_shown_json(record.arguments)}};
   if (columns.wants("policy")) {
-    const PolicyRecord* policy = entry.vhost->policies.match_exchange(record.name).user;
+    const PolicyRecord* policy = entry.vhost->policies->match_exchange(record.name).user;
     if (policy) row["policy"] = text(policy->name);
   }
   return row;
@@ -254,10 +254,10 @@ json::object topic_permission_row(const TopicPermissionRecord& permission) {
 
 void add_topic_permission_rows(const User& user, const std::string& vhost,
                                std::vector<json::object>& rows) {
-  auto found = user.topic_permissions.find(vhost);
-  if (found == user.topic_permissions.end()) return;
+  const auto* found = user.topic_permissions.find(vhost);
+  if (!found) return;
   std::map<std::string_view, const TopicPermissionRecord*> sorted;
-  for (const auto& [exchange, permission] : found->second) {
+  for (const auto& [exchange, permission] : *found) {
     sorted.emplace(exchange, permission.record.get());
   }
   for (const auto& [exchange, record] : sorted) rows.push_back(topic_permission_row(*record));

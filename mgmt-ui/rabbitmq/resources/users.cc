@@ -136,8 +136,7 @@ Reply list_permissions_of_user(Call& call) {
   if (!user) return no_such_object();
   std::vector<json::object> rows;
   for (const Vhost* vhost : call.directory.vhosts()) {
-    auto found = user->permissions.find(vhost->record->name);
-    if (found != user->permissions.end()) rows.push_back(permission_row(*found->second.record));
+    if (const Permissions* found = user->permissions.find(vhost->record->name)) rows.push_back(permission_row(*found->record));
   }
   return list(call.request, ReadyRows(std::move(rows), "vhost"));
 }

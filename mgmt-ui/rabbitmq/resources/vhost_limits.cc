@@ -28,7 +28,7 @@ Reply list_vhost_limits(Call& call) {
     const std::size_t before = rows.size();
     add_row(*vhost, rows);
     // A vhost whose last limit was deleted stays in this list, though not in the list of its own.
-    if (rows.size() == before && vhost->parameters.contains({"vhost-limits", "limits"})) {
+    if (rows.size() == before && vhost->parameters->contains({"vhost-limits", "limits"})) {
       rows.push_back({{"vhost", vhost->record->name}, {"value", json::object()}});
     }
   }

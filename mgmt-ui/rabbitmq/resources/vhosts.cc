@@ -105,8 +105,7 @@ Reply list_vhost_permissions(Call& call) {
   if (!vhost) return no_such_object();
   std::vector<std::shared_ptr<const PermissionRecord>> records;
   for (const User* user : call.directory.users()) {
-    auto found = user->permissions.find(vhost->record->name);
-    if (found != user->permissions.end()) records.push_back(found->second.record);
+    if (const Permissions* found = user->permissions.find(vhost->record->name)) records.push_back(found->record);
   }
   return list_records(call.request, std::move(records), permission_row, &PermissionRecord::user);
 }

@@ -1,6 +1,5 @@
 #pragma once
-// The management's own copy of what exists: a catalog as each shard has one, fed by the same
-// changes, and its objects in the order in which lists show them. Used by the management's thread.
+// The management's version of the catalog, and its objects in the order in which lists show them. Used by the management's thread.
 // Pointers returned live until the next apply().
 
 #include <memory>
@@ -9,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "broker/topology/catalog.h"
+#include "broker/topology/routing_catalog.h"
 #include "mgmt-ui/views/directory/sorted_entries.h"
 #include "mgmt-ui/views/stats/shown_queues.h"
 
@@ -20,17 +19,20 @@ struct QueueEntry {
   using Record = QueueRecord;
   const Vhost* vhost;
   const CatalogQueue* queue;
+DestinationIndex destination = 0;  // It stays the same in later versions.
+
+void follow(const Catalog& catalog) { queue = catalog.destinations()[destination].queue; }
 
   const std::shared_ptr<const Record>& record() const { return queue->record; }
   static std::optional<QueueEntry> find(const Vhost& vhost, std::string_view name) {
     const CatalogQueue* queue = vhost.find_queue(name);
     if (!queue || is_hidden(*queue->record)) return std::nullopt;
-    return QueueEntry{&vhost, queue};
+    return QueueEntry{&vhost, queue, queue->destination};
   }
   template <typename Use>
   static void each(const Vhost& vhost, Use use) {
     for (const auto& [name, queue] : vhost.queues) {
-      if (!is_hidden(*queue->record)) use(QueueEntry{&vhost, queue.get()});
+      if (!is_hidden(*queue->record)) use(QueueEntry{&vhost, queue.get(), queue->destination});
     }
   }
 };
@@ -38,25 +40,28 @@ struct ExchangeEntry {
   using Record = ExchangeRecord;
   const Vhost* vhost;
   const Exchange* exchange;
+DestinationIndex destination = 0;
+
+void follow(const Catalog& catalog) { exchange = catalog.destinations()[destination].exchange; }
 
   const std::shared_ptr<const Record>& record() const { return exchange->record; }
   static std::optional<ExchangeEntry> find(const Vhost& vhost, std::string_view name) {
     const Exchange* exchange = vhost.find_exchange(name);
-    return exchange ? std::optional(ExchangeEntry{&vhost, exchange}) : std::nullopt;
+    return exchange ? std::optional(ExchangeEntry{&vhost, exchange, exchange->destination}) : std::nullopt;
   }
   template <typename Use>
   static void each(const Vhost& vhost, Use use) {
-    for (const auto& [name, exchange] : vhost.exchanges) use(ExchangeEntry{&vhost, exchange.get()});
+    for (const auto& [name, exchange] : vhost.exchanges) use(ExchangeEntry{&vhost, exchange.get(), exchange->destination});
   }
 };
 
 class Directory {
  public:
-  void apply(std::span<const Change> changes);
+  void apply(const CatalogUpdate& update);
 
   const Catalog& catalog() const { return catalog_; }
   // To route with, which needs room of its own in it.
-  Catalog& router() { return catalog_; }
+  RoutingCatalog& router() { return catalog_; }
   // Grows with every apply().
   std::uint64_t version() const { return catalog_.version(); }
 
@@ -83,7 +88,7 @@ class Directory {
   };
   void note(const Change& change);
 
-  Catalog catalog_;
+  RoutingCatalog catalog_;
   mutable Sorted<const Vhost*> vhosts_;
   mutable Sorted<const User*> users_;
   mutable SortedEntries<QueueEntry> queues_;

@@ -3,7 +3,7 @@
 // a hundred thousand, sorting them anew takes a tenth of a second. Used by the management's thread.
 //
 // An Entry has a `Record` with vhost and name, record(), and of a vhost find(vhost, name) and
-// each(vhost, function).
+// each(vhost, function). Its follow() finds its object in a later version of the catalog.
 
 #include <algorithm>
 #include <memory>
@@ -42,7 +42,8 @@ class SortedEntries {
     } else if (!changed_.empty()) {
       merge(catalog);
     }
-    return items_;
+    if (std::exchange(version_, catalog.version()) != catalog.version()) follow(catalog);
+return items_;
   }
   // Of items(), in its order.
   std::shared_ptr<const Records> records(const Catalog& catalog) {
@@ -71,7 +72,19 @@ class SortedEntries {
     valid_ = true;
   }
 
-  // Objects that are gone are known by their records.
+  void follow(const Catalog& catalog) {
+for (auto at = items_.begin(); at != items_.end();) {
+const auto first = records_->begin() + (at - items_.begin());
+const Vhost* vhost = catalog.find_vhost((*first)->vhost);
+const auto is_in_it = [vhost](const auto& record) { return record->vhost == vhost->record->name; };
+for (const auto end = at + (std::partition_point(first, records_->end(), is_in_it) - first); at != end; ++at) {
+at->vhost = vhost;
+at->follow(catalog);
+}
+}
+}
+
+// Objects that are gone are known by their records.
   void merge(const Catalog& catalog) {
     std::ranges::sort(changed_);
     changed_.erase(std::unique(changed_.begin(), changed_.end()), changed_.end());
@@ -110,7 +123,8 @@ class SortedEntries {
   std::vector<Entry> items_;
   std::shared_ptr<const Records> records_;
   std::vector<Key> changed_;  // since then
-  bool valid_ = false;
+  std::uint64_t version_ = 0;  // Of the catalog into which the items point.
+bool valid_ = false;
 };
 
 }  // namespace coney::management

@@ -199,12 +199,12 @@ class SmallBroker::Node final : private TopologySink {
     shards_[index_of(to)]->deliver_mail(std::move(mail));
     ++work_;
   }
-  void publish(std::shared_ptr<const Changes> changes) override {
-    for (const Change& change : *changes) {
+  void publish(const CatalogUpdatePtr& update) override {
+    for (const Change& change : update->changes) {
       const auto* queue = std::get_if<QueuePut>(&change);
       if (queue && queue->record->name != kNeighbourQueue) meter_.note_declaration();
     }
-    for (const auto& shard : shards_) send(shard->id(), ChangesMail{changes});
+    for (const auto& shard : shards_) send(shard->id(), ChangesMail{update});
   }
   void answer(ConnectionId to, TopologyAnswer answer) override {
     send(to.shard, TopologyAnswerMail{to, std::move(answer)});

@@ -13,6 +13,7 @@
 #include "broker/shard/shard_connections.h"
 #include "broker/shard/shard_queues.h"
 #include "tests/unit/broker/queue/queue_ports.h"
+#include "tests/support/catalog_update.h"
 
 namespace coney {
 namespace {
@@ -66,8 +67,10 @@ class ShardTest : public testing::Test, private TopologySink {
     batch.push_back(std::move(mail));
     shards_[static_cast<std::size_t>(shard)]->deliver_mail(batch);
   }
-  void change(Changes changes) {
-    auto shared = std::make_shared<const Changes>(std::move(changes));
+  Catalog catalog_;  // As the shards have it.
+void change(Changes changes) {
+    auto shared = share(test::update_of(catalog_, std::move(changes)));
+catalog_ = shared->catalog;
     for (int n : {0, 1}) send(n, ChangesMail{shared});
   }
   // Runs `task` turn after turn on the shard until it returns true. Before start().
@@ -86,11 +89,12 @@ class ShardTest : public testing::Test, private TopologySink {
   std::promise<QueueId> removed_;
 
  private:
-  void publish(std::shared_ptr<const Changes> changes) override {
-    for (const Change& each : *changes) {
+  void publish(const CatalogUpdatePtr& update) override {
+    catalog_ = update->catalog;
+for (const Change& each : update->changes) {
       if (auto* removed = std::get_if<QueueRemoved>(&each)) removed_.set_value(removed->id);
     }
-    for (int n : {0, 1}) send(n, ChangesMail{changes});
+    for (int n : {0, 1}) send(n, ChangesMail{update});
   }
   void answer(ConnectionId, TopologyAnswer) override {}
   void retire(QueueId queue) override { send(int(queue.shard), QueueRetiredMail{queue}); }

@@ -572,7 +572,7 @@ TEST(AdministrationModel, ViewsAgreeWhateverTheDiskDoes) {
     ASSERT_EQ(expected, kept) << "round " << round;
     for (const auto& [vhost_name, vhost] : broker.topology.catalog().vhosts()) {
       for (const auto& [queue_name, queue] : vhost->queues) {
-        const auto match = vhost->policies.match_queue(queue_name, QueueType::kClassic);
+        const auto match = vhost->policies->match_queue(queue_name, QueueType::kClassic);
         const bool limited = match.user || match.operators;
         ASSERT_EQ(queue->settings->max_length.has_value(), limited);
       }

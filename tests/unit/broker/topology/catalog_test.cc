@@ -1,4 +1,4 @@
-#include "broker/topology/catalog.h"
+#include "broker/topology/routing_catalog.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -50,7 +50,7 @@ class CatalogTest : public testing::Test {
     return out;
   }
 
-  Catalog catalog_;
+  RoutingCatalog catalog_;
   std::uint32_t next_slot_ = 0;
 };
 

@@ -157,7 +157,7 @@ TEST(TopologyPolicies, AreWhatTheExplanationSaysInEveryCatalog) {
   broker.succeed(queue_with("q"));
   broker.succeed(policy("p", "q", max_length(5)));
   const Vhost& vhost = *broker.sink.shard().find_vhost("/");
-  const Explanation explanation = explain(*broker.queue("q")->record, vhost.policies);
+  const Explanation explanation = explain(*broker.queue("q")->record, *vhost.policies);
   EXPECT_EQ(explanation.policy, "p");
   EXPECT_EQ(explanation.effective_policy_definition, max_length(5));
 }

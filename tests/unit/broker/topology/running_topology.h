@@ -15,6 +15,7 @@
 #include "broker/topology/topology.h"
 #include "tests/unit/broker/topology/other_node.h"
 #include "tests/unit/persistence/temporary_directory.h"
+#include "broker/topology/routing_catalog.h"
 
 namespace coney {
 
@@ -23,9 +24,9 @@ inline constexpr ConnectionId kOwner{ShardId{0}, 2, 1};
 
 class RecordingSink : public TopologySink {
  public:
-  void publish(std::shared_ptr<const Changes> changes) override {
+  void publish(const CatalogUpdatePtr& update) override {
     std::lock_guard lock(mutex_);
-    for (const Change& change : *changes) shard_.apply(change);
+    shard_.advance_to(update->catalog);
     ++publications_;
   }
   void answer(ConnectionId, TopologyAnswer answer) override {
@@ -49,14 +50,14 @@ class RecordingSink : public TopologySink {
   }
 
   // Only while the topology has nothing to do.
-  Catalog& shard() { return shard_; }
+  RoutingCatalog& shard() { return shard_; }
   const std::vector<QueueId>& retired() const { return retired_; }
   int publications() const { return publications_; }
 
  private:
   std::mutex mutex_;
   std::condition_variable changed_;
-  Catalog shard_;
+  RoutingCatalog shard_;
   std::vector<TopologyAnswer> answers_;
   std::vector<QueueId> retired_;
   int publications_ = 0;
@@ -103,10 +104,10 @@ struct Running {
   }
   // Both views have to agree: that of the shards and, after stop(), the topology's own.
   void stop() { topology.stop(); }
-  Exchange* exchange(std::string_view name) {
+  const Exchange* exchange(std::string_view name) {
     return sink.shard().find_vhost("/")->find_exchange(name);
   }
-  CatalogQueue* queue(std::string_view name) {
+  const CatalogQueue* queue(std::string_view name) {
     return sink.shard().find_vhost("/")->find_queue(name);
   }
 

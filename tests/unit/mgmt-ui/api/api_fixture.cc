@@ -6,6 +6,7 @@
 #include "broker/topology/initial_state.h"
 #include "mgmt-ui/node/resources.h"
 #include "tests/support/admission.h"
+#include "tests/support/catalog_update.h"
 
 namespace coney::management {
 
@@ -130,7 +131,7 @@ EventFeed* ApiTest::events() {
 void ApiTest::publish() {
   state_.take_retired();  // The next commit would release their slots again.
   const Changes changes = state_.take_changes();
-  directory_.apply(changes);
+  directory_.apply(test::update_of(directory_.catalog(), changes));
   events_.publish(changes);
 }
 

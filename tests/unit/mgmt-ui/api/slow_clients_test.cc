@@ -8,6 +8,7 @@
 
 #include "mgmt-ui/http/server/http_server.h"
 #include "tests/unit/mgmt-ui/api/api_fixture.h"
+#include "tests/support/catalog_update.h"
 
 namespace coney::management {
 namespace {
@@ -29,7 +30,7 @@ class SlowClientsTest : public ApiTest {
       changes.push_back(QueuePut{
           .record = record, .id = id_of(n), .settings = std::make_shared<QueueSettings>()});
     }
-    directory_.apply(changes);
+    directory_.apply(test::update_of(directory_.catalog(), changes));
   }
   ~SlowClientsTest() override { io_.reset(); }  // what runs on it refers to the server
 
@@ -141,7 +142,7 @@ TEST_F(SlowClientsTest, WhatIsGoneByThenIsLeftOut) {
   Changes changes;
   for (int n = kQueues / 2; n < kQueues; ++n)
     changes.push_back(QueueRemoved{"/", name_of(n), id_of(n)});
-  directory_.apply(changes);
+  directory_.apply(test::update_of(directory_.catalog(), changes));
   answer += read_until(client, kEnd);
   const json::array rows = json::parse(unchunked(answer)).as_array();
   EXPECT_GE(rows.size(), std::size_t{kQueues / 2});
@@ -155,7 +156,7 @@ TEST_F(SlowClientsTest, DefinitionsAreThoseOfOneMoment) {
     bindings.push_back(BindingPut{std::make_shared<const BindingRecord>(
         BindingRecord{.vhost = "/", .source = "amq.fanout", .destination = name_of(n)})});
   }
-  directory_.apply(bindings);
+  directory_.apply(test::update_of(directory_.catalog(), bindings));
   for (std::string_view path : {"/api/definitions?download=d.json", "/api/definitions/%2F"}) {
     const FileDescriptor client = connect();
     send_get(client, std::string(path));
@@ -169,7 +170,7 @@ TEST_F(SlowClientsTest, DefinitionsAreThoseOfOneMoment) {
         .record = record, .id = id_of(kQueues), .settings = std::make_shared<QueueSettings>()});
     changes.push_back(BindingPut{binding});
     changes.push_back(QueueRemoved{"/", name_of(kQueues - 1), id_of(kQueues - 1)});
-    directory_.apply(changes);
+    directory_.apply(test::update_of(directory_.catalog(), changes));
     answer += read_until(client, kEnd);
     const json::value whole = json::parse(unchunked(answer));
     EXPECT_EQ(whole.at("queues").as_array().size(), std::size_t{kQueues});
@@ -177,14 +178,14 @@ TEST_F(SlowClientsTest, DefinitionsAreThoseOfOneMoment) {
     EXPECT_EQ(whole.at("queues").as_array().back().at("name"), json::value(name_of(kQueues - 1)));
     EXPECT_EQ(whole.at("bindings").as_array().back().at("destination"),
               json::value(name_of(kQueues - 1)));
-    directory_.apply(
+    directory_.apply(test::update_of(directory_.catalog(), 
         Changes{QueueRemoved{"/", "new", id_of(kQueues)},
                 QueuePut{.record = std::make_shared<QueueRecord>(
                              QueueRecord{.vhost = "/", .name = name_of(kQueues - 1)}),
                          .id = id_of(kQueues - 1),
                          .settings = std::make_shared<QueueSettings>()},
                 BindingPut{std::make_shared<const BindingRecord>(BindingRecord{
-                    .vhost = "/", .source = "amq.fanout", .destination = name_of(kQueues - 1)})}});
+                    .vhost = "/", .source = "amq.fanout", .destination = name_of(kQueues - 1)})}}));
   }
 }
 

@@ -1,4 +1,5 @@
 #include "tests/unit/mgmt-ui/api/api_fixture.h"
+#include "tests/support/catalog_update.h"
 
 // Exchanges, queues and bindings.
 
@@ -160,7 +161,7 @@ TEST_F(TopologyApiTest, ManyQueuesHaveFullPagesByAnyColumn) {
                                .id = QueueId{ShardId{0}, static_cast<std::uint32_t>(n + 10), 1},
                                .settings = std::make_shared<QueueSettings>()});
   }
-  directory_.apply(changes);
+  directory_.apply(test::update_of(directory_.catalog(), changes));
   for (std::string column : {"name", "type", "durable", "state", "policy"}) {
     const json::value page = body_of("/api/queues?page=3&page_size=500&sort=" + column);
     EXPECT_EQ(page.at("item_count"), 500) << column;

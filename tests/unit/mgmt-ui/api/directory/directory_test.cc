@@ -6,6 +6,7 @@
 #include <set>
 
 #include "tests/support/seed.h"
+#include "tests/support/catalog_update.h"
 
 namespace coney::management {
 namespace {
@@ -39,7 +40,7 @@ Names names_of(const Entries& entries) {
 
 class DirectoryTest : public testing::Test {
  protected:
-  void apply(Change change) { directory_.apply(std::span(&change, 1)); }
+  void apply(Change change) { directory_.apply(test::update_of(directory_.catalog(), {std::move(change)})); }
 
   Directory directory_;
 };

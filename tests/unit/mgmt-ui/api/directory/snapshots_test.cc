@@ -1,6 +1,7 @@
 #include "mgmt-ui/views/directory/snapshots.h"
 
 #include "tests/unit/mgmt-ui/api/api_fixture.h"
+#include "tests/support/catalog_update.h"
 
 namespace coney::management {
 namespace {
@@ -30,7 +31,7 @@ class SnapshotsTest : public testing::Test {
   SnapshotsTest() { put("a"); }
   void put(std::string name) {
     auto record = std::make_shared<const VhostRecord>(VhostRecord{.name = std::move(name)});
-    directory_.apply(Changes{VhostPut{record}});
+    directory_.apply(test::update_of(directory_.catalog(), Changes{VhostPut{record}}));
   }
   // Where it will be.
   std::shared_ptr<Snapshot> take() {

@@ -1,9 +1,10 @@
-// Catalog::route(): runs for every message, so it allocates only until its vectors have grown.
+// route() runs for every message, so it allocates only until its vectors have grown.
 
 #include "broker/model/arguments/queue_traits.h"
 #include "broker/model/message/message_draft.h"
 #include "broker/model/message/waiting_message.h"
-#include "broker/topology/catalog.h"
+#include "broker/topology/routing_catalog.h"
+#include "broker/model/stats/counters.h"
 
 namespace coney {
 namespace {
@@ -16,12 +17,20 @@ bool is_meant_for(const QueueSettings& queue, std::string_view headers) {
 
 }  // namespace
 
-bool Catalog::route(const Vhost& vhost, const Exchange& exchange, const RoutedMessage& message,
+std::shared_ptr<ExchangeCounters> RoutingCatalog::counters_of(const Exchange& exchange) {
+std::shared_ptr<ExchangeCounters>& counters = counters_[exchange.destination];
+if (!counters || counters->record != exchange.record)
+counters = std::make_shared<ExchangeCounters>(ExchangeCounters{exchange.record});
+return counters;
+}
+
+bool RoutingCatalog::route(const Vhost& vhost, const Exchange& exchange, const RoutedMessage& message,
                     std::vector<QueueId>& out) {
   out.clear();
   routed_.clear();
   missed_.clear();
-  ++route_number_;
+  for (const std::uint32_t word : visited_words_) visited_[word] = 0;
+visited_words_.clear();
   if (exchange.is_default()) {
     route_by_name(vhost, message.keys, out);
     return true;
@@ -37,31 +46,34 @@ bool Catalog::route(const Vhost& vhost, const Exchange& exchange, const RoutedMe
   return by_keys;
 }
 
-bool Catalog::has_missed_owed_queue() const {
+bool RoutingCatalog::has_missed_owed_queue() const {
   return std::ranges::any_of(missed_, [](const CatalogQueue* queue) {
     return !queue->record->exclusive || !traits_of(*queue->record).is_lossy;
   });
 }
 
-bool Catalog::visit(DestinationIndex destination) {
-  std::uint64_t& visited = destinations_[destination].visited;
-  if (visited == route_number_) return false;
-  visited = route_number_;
+bool RoutingCatalog::visit(DestinationIndex destination) {
+  if (destination / 64 >= visited_.size()) [[unlikely]] visited_.resize(destinations().end() / 64 + 1);
+std::uint64_t& word = visited_[destination / 64];
+const std::uint64_t bit = std::uint64_t{1} << (destination % 64);
+if ((word & bit) != 0) return false;
+if (word == 0) visited_words_.push_back(destination / 64);
+word |= bit;
   return true;
 }
 
-void Catalog::route_by_name(const Vhost& vhost, std::span<const std::string_view> keys,
+void RoutingCatalog::route_by_name(const Vhost& vhost, std::span<const std::string_view> keys,
                             std::vector<QueueId>& out) {
   for (std::string_view key : keys) {
     const CatalogQueue* queue = vhost.find_queue(key);
-    if (!queue || queue->is_of_exchange() || !visit(queue->destination)) continue;
+    if (!queue || queue->is_of_exchange() || (keys.size() != 1 && !visit(queue->destination))) continue;
     (queue->id.valid() ? routed_ : missed_).push_back(queue);
     if (queue->id.valid()) out.push_back(queue->id);
   }
 }
 
 // Queues go to `out`, exchanges to to_visit_.
-bool Catalog::route_one(const Vhost& vhost, const Exchange& exchange, const RoutedMessage& message,
+bool RoutingCatalog::route_one(const Vhost& vhost, const Exchange& exchange, const RoutedMessage& message,
                         std::vector<QueueId>& out) {
   matches_.clear();
   if (exchange.index) exchange.index->route(message, matches_);
@@ -78,7 +90,7 @@ bool Catalog::route_one(const Vhost& vhost, const Exchange& exchange, const Rout
   }
   for (DestinationIndex match : matches_) {
     if (!visit(match)) continue;
-    const Destination& destination = destinations_[match];
+    const Destination& destination = destinations()[match];
     if (!destination.queue) {
       to_visit_.push_back(destination.exchange);
     } else if (destination.queue->id.valid()) {
@@ -92,11 +104,11 @@ bool Catalog::route_one(const Vhost& vhost, const Exchange& exchange, const Rout
 }
 
 // Other destinations get what the routing key matches, as in RabbitMQ.
-void Catalog::add_path_matches(const BindingIndex& index, std::string_view path) {
+void RoutingCatalog::add_path_matches(const BindingIndex& index, std::string_view path) {
   const auto before = std::ssize(matches_);
   index.match_path(path, matches_);
   const auto is_other = [this](DestinationIndex match) {
-    const CatalogQueue* queue = destinations_[match].queue;
+    const CatalogQueue* queue = destinations()[match].queue;
     return !queue || !traits_of(*queue->record).takes_paths;
   };
   matches_.erase(std::remove_if(matches_.begin() + before, matches_.end(), is_other),
@@ -104,7 +116,7 @@ void Catalog::add_path_matches(const BindingIndex& index, std::string_view path)
 }
 
 // True: one of them has the message, and will pass it on.
-bool Catalog::route_to_own_queues(const Vhost& vhost, const Exchange& exchange,
+bool RoutingCatalog::route_to_own_queues(const Vhost& vhost, const Exchange& exchange,
                                   const RoutedMessage& message, std::vector<QueueId>& out) {
   const bool is_unroutable = matches_.empty() && exchange.alternate.empty() &&
                              exchange.purposes.back() == QueuePurpose::kDeduplication;
