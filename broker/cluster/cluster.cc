@@ -166,7 +166,7 @@ void Cluster::connected(NodeNumber node, const LinkGreeting& peer) {
 }
 
 void Cluster::disconnected(NodeNumber node) {
-  shared_messages_.erase(node);
+  shared_messages_[static_cast<std::size_t>(node)] = {};
   tell_shards({node, false});
   metadata_->disconnected(node);
   handover_->link_lost();
@@ -260,7 +260,7 @@ void Cluster::received(NodeNumber node, Lane lane, Payload message) {
 // The second byte of a batch names the receiving shard.
 void Cluster::hand_to_shard(NodeNumber from, Payload batch) {
   if (batch->size() < 2) return;
-  SharedMessagesReader& shared = shared_messages_[from];
+  SharedMessagesReader& shared = shared_messages_[static_cast<std::size_t>(from)];
   if (batch->starts_with(kSharedMessagesMark)) return shared.receive(*batch);
   const char to = (*batch)[1];
   if (to == kForListener && listener_)

@@ -143,7 +143,7 @@ class Cluster final : public PeerLinks, public MeshEvents, public MetadataLinks 
   ConnectionLimits* limits_ = nullptr;
   StreamAddresses* stream_addresses_ = nullptr;
   ClusterVersion version_{*store_};
-  std::map<NodeNumber, SharedMessagesReader> shared_messages_;  // Used by MeshEvents.
+  std::array<SharedMessagesReader, 256> shared_messages_;  // By node number, for MeshEvents.
   std::unique_ptr<Mesh> mesh_;
   NodeListener* listener_ = nullptr;
   std::unique_ptr<MetadataLog> metadata_;

@@ -11,7 +11,6 @@
 namespace coney {
 namespace {
 
-using namespace std::chrono_literals;
 
 constexpr std::size_t kHead = sizeof(std::uint32_t);  // The size of a frame's length field.
 constexpr std::size_t kBuffer = std::size_t{16} * 1024;
@@ -20,8 +19,6 @@ constexpr std::size_t kMostPieces = 64;  // The most buffers in one write.
 // Limits the memory that an unauthenticated peer can claim.
 constexpr std::size_t kLongestGreeting = 1'024;
 constexpr std::size_t kLongestMessage = std::size_t{1} << 30;
-// Longer than a leader's lease (RaftOptions::election) plus two ticks.
-constexpr auto kSilence = 2250ms;
 
 constexpr const char* kWrongSecret = "the peer does not know the cluster's secret";
 constexpr const char* kNoNode = "the peer does not speak as a node does";
@@ -31,7 +28,7 @@ constexpr const char* kNoNode = "the peer does not speak as a node does";
 Link::Link(boost::asio::ip::tcp::socket socket, LinkOwner& owner, const LinkSettings& place,
            const LinkGreeting& greeting, bool dials)
     : socket_(std::move(socket)),
-      owner_(owner),
+      owner_(&owner),
       place_(place),
       greeting_(greeting),
       dials_(dials),
@@ -90,7 +87,7 @@ void Link::dial_without_tls() {
     self->begin();
     self->read();
   };
-  socket_.async_connect(*std::exchange(fallback_, std::nullopt), owner_.locked(connected));
+  socket_.async_connect(*std::exchange(fallback_, std::nullopt), owner_->locked(connected));
 }
 
 void Link::begin() {
@@ -145,7 +142,7 @@ void Link::take_greeting(std::string_view message) {
 
 void Link::answer_greeting() {
   assert(!dials_ && state_ == State::kAdmission);
-  if (!tls_ && !owner_.admits_old_handshake(peer_)) return;
+  if (!tls_ && !owner_->admits_old_handshake(peer_)) return;
   LinkGreeting answer = greeting_;
   answer.lane = peer_.lane;
   answer.session = peer_.session;
@@ -165,7 +162,7 @@ void Link::open() {
   if (error) return close(error.message());
   state_ = State::kOpen;
   heard_ = std::chrono::steady_clock::now();
-  if (!owner_.link_opened(shared_from_this())) close("the peer is not one of the cluster's nodes");
+  if (!owner_->link_opened(shared_from_this())) close("the peer is not one of the cluster's nodes");
 }
 
 void Link::close(const std::string& reason) {
@@ -176,11 +173,11 @@ void Link::close(const std::string& reason) {
     // The handler of a pending write runs before hang_up(), and records how much was written.
     socket_.cancel(ignored);
     boost::asio::post(socket_.get_executor(),
-                      owner_.locked([self = shared_from_this()] { self->hang_up(); }));
+                      owner_->locked([self = shared_from_this()] { self->hang_up(); }));
   } else {
     socket_.close(ignored);
   }
-  owner_.link_closed(*this, reason);
+  owner_->link_closed(*this, reason);
 }
 
 // Without TLS's closing alert the other node would conclude that this node's process has ended,
@@ -205,7 +202,7 @@ void Link::fail(const boost::system::error_code& error) {
 }
 
 bool Link::is_silent() const {
-  return std::chrono::steady_clock::now() > heard_ + kSilence;
+  return !is_paused_ && std::chrono::steady_clock::now() > heard_ + longest_silence_;
 }
 
 void Link::tick() {
@@ -220,8 +217,34 @@ void Link::tick() {
 
 // --- messages ------------------------------------------------------------------------------------
 
+void Link::read_on() {
+if (!is_paused_ || !is_open()) return;
+heard_ = std::chrono::steady_clock::now();
+read();
+}
+
+bool Link::move_to(LinkOwner& owner, boost::asio::io_context& loop, std::chrono::milliseconds longest_silence) {
+assert(may_move());
+boost::system::error_code error;
+boost::asio::ip::tcp::socket moved(loop);
+const auto protocol = socket_.local_endpoint(error).protocol();
+const int descriptor = socket_.release(error);
+moved.assign(protocol, descriptor, error);
+error ? void(::close(descriptor)) : void(moved.non_blocking(true, error));
+if (error) {
+close(error.message());
+return false;
+}
+socket_ = std::move(moved);
+owner_ = &owner;
+longest_silence_ = longest_silence;
+return true;
+}
+
 void Link::read() {
-  auto came = owner_.locked(
+is_paused_ = is_open() && !owner_->link_may_read(*this);
+if (is_paused_) return;
+  auto came = owner_->locked(
       [self = shared_from_this(), connection = connection_](const auto& error, std::size_t count) {
         if (self->state_ == State::kClosed || self->connection_ != connection) return;
         if (error) return self->fail(error);
@@ -291,7 +314,7 @@ void Link::end_message() {
   if (state_ == State::kGreeting) return take_greeting(bytes);
   if (state_ == State::kProof) return take_proof(bytes);
   if (state_ != State::kOpen) return close(kNoNode);
-  if (!bytes.empty()) owner_.link_received(*this, std::move(message));
+  if (!bytes.empty()) owner_->link_received(*this, std::move(message));
 }
 
 void Link::send(std::string message) {
@@ -344,7 +367,7 @@ void Link::write() {
     if (!error) return self->written(count);
     if (self->state_ != State::kClosed) self->fail(error);
   };
-  socket_.async_write_some(buffers, owner_.locked(std::move(done)));
+  socket_.async_write_some(buffers, owner_->locked(std::move(done)));
 }
 
 void Link::written(std::size_t count) {

@@ -18,11 +18,17 @@
 #include "broker/cluster/link_tls.h"
 #include "broker/model/message/parcel.h"
 #include "persistence/byte_buffer.h"
+#include <boost/asio/io_context.hpp>
 
 namespace coney {
 
 // The lane in the greeting of a connection that carries a JoinRequest (join_messages.h).
 constexpr std::uint64_t kJoinLane = 2;
+
+// The connections of a SpreadLane count from here.
+constexpr std::uint64_t kFirstSpreadLane = 3;
+// Longer than a leader's lease (RaftOptions::election) plus two ticks.
+constexpr std::chrono::milliseconds kLongestSilence{2250};
 
 class Link;
 
@@ -50,6 +56,8 @@ class LinkOwner {
   virtual bool link_opened(const std::shared_ptr<Link>& link) = 0;
   virtual void link_closed(Link& link, const std::string& reason) = 0;
   virtual void link_received(Link& link, Payload message) = 0;
+// After false, an open link reads nothing until read_on().
+virtual bool link_may_read(Link& /*link*/) { return true; }
 
   // The loop's handlers hold this mutex, so that another thread can use the links between them.
   std::mutex& loop_mutex() { return loop_mutex_; }
@@ -83,6 +91,12 @@ class Link final : public std::enable_shared_from_this<Link> {
   // Call it a few times a second. Sends a keepalive, and closes the link if the peer is silent or
   // does not authenticate in time.
   void tick();
+void read_on();
+
+bool may_move() const { return is_open() && is_paused_ && !writes_; }
+// Afterwards only the new owner may use the link. Returns false if the link has closed instead.
+// REQUIRES: may_move()
+bool move_to(LinkOwner& owner, boost::asio::io_context& loop, std::chrono::milliseconds longest_silence);
 
   const LinkGreeting& peer() const { return peer_; }
   // The session of a link that this node has dialled, even before the peer answers; otherwise 0.
@@ -130,7 +144,7 @@ class Link final : public std::enable_shared_from_this<Link> {
   // Counts the sockets, so that handlers of an earlier socket do nothing.
   unsigned connection_ = 0;
   std::optional<LinkTls> tls_;
-  LinkOwner& owner_;
+  LinkOwner* owner_;
   const LinkSettings& place_;
   std::string session_key_;  // With TLS, proofs cover this key, so that they cannot be relayed.
   const LinkGreeting greeting_;
@@ -146,7 +160,8 @@ class Link final : public std::enable_shared_from_this<Link> {
   std::size_t received_ = 0;  // Bytes of the next message's length that are in buffer_.
   ByteBuffer undecrypted_;
   std::deque<Payload> unwritten_, encrypted_;
-  bool writes_ = false;
+  bool writes_ = false, is_paused_ = false;
+std::chrono::milliseconds longest_silence_ = kLongestSilence;
   bool was_closed_by_peer_ = false;
   std::chrono::steady_clock::time_point heard_ = std::chrono::steady_clock::now();
 };

@@ -3,7 +3,7 @@
 // one for consensus, and one for messages, which may be large. Both sides prove that they know the
 // cluster's secret, which is never sent. When one connection ends, the other is closed too, and all
 // data in flight is lost. A node that cannot be reached directly is reached through a third node
-// (tunnels.h).
+// (tunnels.h). Nodes with many shards use more connections and threads (spread_lane.h).
 
 #include <array>
 #include <cstdint>

@@ -13,7 +13,9 @@ namespace coney {
 
 enum class Lane : std::uint8_t { kAgreement, kMessages };
 
-// Called while the mesh's loop is locked, so the functions must not block.
+// Called while the mesh's loop is locked, so the functions must not block. Only received() for
+// Lane::kMessages may be called on other threads, but never during another such call, connected()
+// or disconnected() for the same node.
 class MeshEvents {
  public:
   virtual ~MeshEvents() = default;

@@ -10,7 +10,7 @@
 
 namespace coney {
 
-// Called on the mesh's thread, which must not be blocked. A node's messages arrive in order.
+// Called on the threads of the links, which must not be blocked. A node's messages arrive in order.
 class NodeListener {
  public:
   virtual ~NodeListener() = default;
