@@ -463,9 +463,12 @@ void MetadataLog::send_snapshots() {
   }
 }
 
-// Applied entries can be dropped, because their changes are in the definitions database.
+bool MetadataLog::wants_compaction() const {
+return group_ && kept_records_ >= kMostRecords && committed_.empty();
+}
+
 void MetadataLog::compact() {
-  if (!group_ || kept_records_ < kMostRecords || !committed_.empty()) return;
+assert(wants_compaction() && !proposal_);
   compacting_ = true;
   group_->checkpoint(milliseconds());
   kept_records_ = 0;
@@ -680,7 +683,6 @@ void MetadataLog::work() {
   process();
   tell_node_list();
   send_snapshots();
-  compact();
   locations_.work();
   const NodeStates states = node_states();
   for (const auto& [number, node] : catalog_.nodes())

@@ -82,6 +82,8 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
     return up_to_date_ && group_ && group_->holds_lease(milliseconds());
   }
   void work() override;
+bool wants_compaction() const override;
+void compact() override;
   std::optional<Time> next_call() const override;
 
  private:
@@ -156,7 +158,6 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
   void look_after_members();
   bool relieve_stopping_node();
   void send_snapshots();
-  void compact();
   Time next_tick() const;
 
   bool reaches_majority() const;

@@ -234,6 +234,7 @@ void Topology::Thread::run() {
     while (step()) {
     }
   } while (wait());
+if (const auto failed = state_.store_deferred()) not_stored(*failed);
 }
 
 // One transaction is open at a time, and its answers leave before the next one begins. Returns
@@ -244,6 +245,7 @@ bool Topology::Thread::step() {
   if (batch_ && log_->is_everywhere()) send_answers();
   log_->work();
   const bool is_current = apply_news();
+if (log_->wants_compaction() && !state_.store_deferred()) log_->compact();
   // A client that gets an answer may go on with another node.
   if (batch_ && is_current && !log_->is_everywhere()) return false;
   if (batch_) send_answers();

@@ -86,7 +86,9 @@ class TopologyState {
   // Queues and exchanges whose policies have changed do what these ask for from here on. `entry`:
   // see ChangeStore::commit().
   std::optional<StorageError> commit(std::uint64_t entry = 0);
-  // Everything is again as it was after the last commit.
+  // See ChangeStore. REQUIRES: nothing was applied since the last commit.
+std::optional<StorageError> store_deferred() { return store_.store_deferred(); }
+// Everything is again as it was after the last commit.
   void rollback();
 
   // Queues to come get ids above this one.
