@@ -1,6 +1,5 @@
 #include "broker/bridge/bridges.h"
 
-#include <pthread.h>
 
 #include "broker/base/log/log.h"
 #include "broker/bridge/federation_link.h"
@@ -10,6 +9,7 @@
 #include "broker/shard/peer_links.h"
 #include "broker/shard/shard.h"
 #include "broker/shard/shard_routes.h"
+#include "persistence/thread_name.h"
 
 namespace coney {
 namespace {
@@ -98,7 +98,7 @@ void Bridges::restart(const std::string& id) {
 // ---- the thread ----
 
 void Bridges::run() {
-  ::pthread_setname_np(::pthread_self(), "coney-bridges");
+  name_this_thread("bridges");
   std::mutex unshared;  // no other thread ever has the loop
   std::unique_lock owner(unshared);
   while (!is_stopping_ || !running_.empty()) {

@@ -11,6 +11,7 @@
 #include "broker/base/transport/tcp_transport.h"
 #include "broker/base/transport/tls_transport.h"
 #include "broker/config/tls_options.h"
+#include "persistence/thread_name.h"
 
 namespace coney {
 namespace {
@@ -73,6 +74,7 @@ Dialer::Dialer(const std::shared_ptr<EventLoop>& loop, AmqpUri uri, const Config
   try {
     std::thread([tell, uri = uri_, options = client_tls_options(uri_, config),
                  busy = std::move(busy)]() mutable {
+name_this_thread("dialer");
       const auto prepared = prepare(uri, options);
       busy.reset();
       tell(prepared);

@@ -1,6 +1,5 @@
 #include "broker/cluster/mesh.h"
 
-#include <pthread.h>
 
 #include <boost/asio/connect.hpp>
 #include <boost/asio/io_context.hpp>
@@ -19,6 +18,7 @@
 #include "broker/cluster/old_nodes.h"
 #include "broker/cluster/tunnels.h"
 #include "broker/cluster/spread_lane.h"
+#include "persistence/thread_name.h"
 
 namespace coney {
 namespace {
@@ -164,7 +164,7 @@ std::optional<std::string> Mesh::Impl::start(unsigned shards) {
 runs_ = true;
   tick();
   thread_ = std::thread([this] {
-    pthread_setname_np(pthread_self(), "coney-links");
+    name_this_thread("links");
     context_.run();
   });
   return std::nullopt;

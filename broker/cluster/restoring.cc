@@ -10,6 +10,7 @@
 #include "broker/config/peer_discovery.h"
 #include "persistence/backup/file_copy.h"
 #include "persistence/file/crc32c.h"
+#include "persistence/thread_name.h"
 
 namespace coney {
 namespace {
@@ -109,6 +110,7 @@ class RestoreInquiry {
     has_begun_ = true;
     std::atomic<bool> is_done = false;
     std::thread thread([&] {
+name_this_thread("restore");
       work();
       is_done = true;
     });

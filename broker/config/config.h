@@ -231,7 +231,7 @@ struct Config {
   // Node
   std::string node_name;                        // rabbit@<short host name> when not set
   std::string cluster_name;                     // the node's name when not set
-  unsigned shards = 0;                          // 0: one per core that the process may use
+  unsigned shards = 0;                          // 0: see default_shards()
   std::uint32_t connection_move_rate = 20'000;  // messages a second; 0: none moves
   std::string data_dir;                         // default_data_dir() when not set
   Durability durability = Durability::kFsync;

@@ -16,6 +16,9 @@ std::uint64_t memory_limit(const ResourceLimit& watermark, std::uint64_t memory)
 // (version 1 or 2) and those around them. `root` is where the kernel's proc and sys are looked up.
 std::uint64_t available_memory(const std::filesystem::path& root = "/");
 
+// One shard for each processor, unless their buffers and heaps would crowd the memory limit.
+unsigned default_shards(unsigned processors, std::uint64_t memory_limit);
+
 // Resident bytes of this process; 0 when the kernel does not tell.
 std::uint64_t resident_memory();
 

@@ -19,6 +19,7 @@
 #include "broker/topology/topology.h"
 #include "persistence/definitions/definition_store.h"
 #include "persistence/recovery/missing_definitions.h"
+#include "broker/server/memory_monitor.h"
 
 namespace coney {
 namespace {
@@ -231,8 +232,9 @@ NodeParts::Failure NodeParts::join_cluster() {
 }
 
 NodeParts::Failure NodeParts::make_shards() {
-  const unsigned wanted =
-      context_.config.shards != 0 ? context_.config.shards : usable_processors();
+  const Config& config = context_.config;
+const std::uint64_t limit = memory_limit(config.memory_high_watermark, config.total_memory.value_or(available_memory()));
+const unsigned wanted = config.shards != 0 ? config.shards : default_shards(usable_processors(), limit);
   const unsigned count = std::clamp(wanted, 1u, cluster_ ? kMaxShards - 1 : kMaxShards);
   for (unsigned n = 0; n != count; ++n) {
     shards_.push_back(std::make_unique<Shard>(local_shard(n), context_));

@@ -1,6 +1,5 @@
 #include "broker/shard/shard.h"
 
-#include <pthread.h>
 
 #include <algorithm>
 
@@ -17,6 +16,7 @@
 #include "broker/shard/shard_routes.h"
 #include "broker/shard/shard_stats.h"
 #include "persistence/free_memory.h"
+#include "persistence/thread_name.h"
 
 namespace coney {
 namespace {
@@ -66,7 +66,7 @@ void Shard::join() {
 void Shard::run() {
   std::unique_lock owner(owner_);
   thread_ = std::this_thread::get_id();
-  pthread_setname_np(pthread_self(), ("coney-" + std::to_string(int(id_))).c_str());
+  name_this_thread(std::to_string(index_of(id_)));
   now_ = Clock::now();
   turn();  // what there was at the start is there before the first tick, whenever that comes
   schedule_tick();

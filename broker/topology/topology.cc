@@ -15,6 +15,7 @@
 #include "broker/topology/initial_state.h"
 #include "broker/topology/remote_declarations.h"
 #include "broker/topology/topology_state.h"
+#include "persistence/thread_name.h"
 
 namespace coney {
 
@@ -230,6 +231,7 @@ void Topology::Thread::await_transaction() {
 }
 
 void Topology::Thread::run() {
+name_this_thread("topology");
   do {
     while (step()) {
     }

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "persistence/file/write_again.h"
+#include "persistence/thread_name.h"
 
 namespace coney {
 
@@ -98,6 +99,7 @@ StorageResult<void> LogCommitter::close() {
 // --- the thread ----------------------------------------------------------------------------------
 
 void LogCommitter::run() {
+name_this_thread("log");
   while (true) {
     Work work;
     wait_for(work);

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "persistence/segments/segment_directory.h"
+#include "persistence/thread_name.h"
 
 namespace coney {
 namespace {
@@ -37,6 +38,7 @@ void SegmentWriter::write(WriteRequest request) {
 }
 
 void SegmentWriter::run() {
+name_this_thread(durable() ? "segments" : "spill");
   handle({});
   for (bool stopping = false; !stopping;) {
     auto taken = requests_->take(retry_at_);

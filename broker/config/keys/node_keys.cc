@@ -62,7 +62,7 @@ constexpr ConfigKey kNodeKeys[] = {
      .value = {.type = Type::kInteger, .minimum = 0, .maximum = 1'024},
      .fallback = "0",
      .help = "Number of threads that serve connections and queues; 0 means one per core that the "
-             "process may use.",
+             "process may use, but at most one for each 32 MiB of the memory limit.",
      .coneys_own = true,
      .set = [](Draft& d, const Name&,
                const Value& v) { d.config.shards = static_cast<unsigned>(v.integer); }},
