@@ -5,12 +5,13 @@
 
 #include "amqp/wire.h"
 #include "protocols/stream/entry.h"
+#include <isa-l/crc.h>
 
 namespace coney {
 namespace {
 
 constexpr std::uint8_t kRunContinues = 1, kRunHasFilterValue = 2, kRunHasPublisher = 4,
-                       kRunHasPreviousId = 8, kRunHasClaim = 16;
+                       kRunHasPreviousId = 8, kRunHasClaim = 16, kRunHasChecksums = 32;
 
 void write_run_text(amqp::Encoder& out, std::string_view text) {
   assert(text.size() <= UINT16_MAX);
@@ -43,7 +44,8 @@ std::optional<StreamRun> StreamRun::read(std::string_view trailer) {
     if ((flags & kRunHasClaim) != 0) publisher.claim = from.u64();
     run.publisher = publisher;
   }
-  const bool is_sound = from.ok() && run.entries != 0 && run.messages >= run.entries;
+  if ((flags & kRunHasChecksums) != 0) run.checksums = Checksums{from.u32(), from.u32()};
+const bool is_sound = from.ok() && run.entries != 0 && run.messages >= run.entries;
   return is_sound ? std::optional(run) : std::nullopt;
 }
 
@@ -58,7 +60,7 @@ MessageBuilder StreamRun::builder(std::size_t body_size) const {
   std::string trailer(1, kTag);
   amqp::Encoder out(trailer);
   out.u8(static_cast<std::uint8_t>(
-      (continues ? kRunContinues : 0) | (filter_value ? kRunHasFilterValue : 0) |
+      (continues ? kRunContinues : 0) | (checksums ? kRunHasChecksums : 0) | (filter_value ? kRunHasFilterValue : 0) |
       (publisher ? kRunHasPublisher : 0) | (publisher && publisher->claim != 0 ? kRunHasClaim : 0) |
       (publisher && publisher->previous_id ? kRunHasPreviousId : 0)));
   out.u32(messages);
@@ -70,7 +72,19 @@ MessageBuilder StreamRun::builder(std::size_t body_size) const {
     if (publisher->previous_id) out.u64(*publisher->previous_id);
     if (publisher->claim != 0) out.u64(publisher->claim);
   }
-  return {{}, {}, header_of_run(body_size), body_size, true, trailer};
+  if (checksums) {
+out.u32(checksums->before);
+out.u32(checksums->after);
+}
+return {{}, {}, header_of_run(body_size), body_size, true, trailer};
+}
+
+MessageRef StreamRun::finish(MessageBuilder&& run, Checksums& checksums) {
+const Message& message = run.unfinished();
+const std::string_view body = message.body();
+checksums.after = crc32_gzip_refl(checksums.before, reinterpret_cast<const unsigned char*>(body.data()), body.size());
+amqp::wire::store(run.end_of_trailer() - sizeof checksums.after, checksums.after);
+return run.finish();
 }
 
 MessageRef StreamRun::behind(const Message& run, std::uint64_t id) {
@@ -84,6 +98,7 @@ MessageRef StreamRun::behind(const Message& run, std::uint64_t id) {
   }
   publisher.previous_id = id;
   rest.continues = false;
+rest.checksums.reset();
   return rest.with_body(body);
 }
 

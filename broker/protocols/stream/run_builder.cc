@@ -13,9 +13,10 @@ RunBuilder::Run RunBuilder::finish(std::optional<std::uint64_t> previous_id, std
                 std::exchange(continues_, !doubles_limit)};
   if (!filter_value_.empty()) run.filter_value = filter_value_;
   if (!name_.empty()) run.publisher = {name_, ids_.front(), previous_id, claim};
-  MessageBuilder body = run.builder(bytes_);
+  run.checksums = checksums_ = {run.continues ? checksums_.after : 0};
+MessageBuilder body = run.builder(bytes_);
   for (const std::string_view entry : entries_) body.append(entry);
-  Run finished{body.finish(), messages_, ids_};
+  Run finished{StreamRun::finish(std::move(body), checksums_), messages_, ids_};
   entries_.clear();
   ids_.clear();
   bytes_ = weight_ = messages_ = 0;
