@@ -2,6 +2,7 @@
 #pragma once
 
 #include <pthread.h>
+
 #include <string>
 #include <string_view>
 

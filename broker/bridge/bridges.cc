@@ -1,6 +1,5 @@
 #include "broker/bridge/bridges.h"
 
-
 #include "broker/base/log/log.h"
 #include "broker/bridge/federation_link.h"
 #include "broker/bridge/move/move_tasks.h"

@@ -74,7 +74,7 @@ Dialer::Dialer(const std::shared_ptr<EventLoop>& loop, AmqpUri uri, const Config
   try {
     std::thread([tell, uri = uri_, options = client_tls_options(uri_, config),
                  busy = std::move(busy)]() mutable {
-name_this_thread("dialer");
+      name_this_thread("dialer");
       const auto prepared = prepare(uri, options);
       busy.reset();
       tell(prepared);

@@ -84,5 +84,4 @@ void ChannelStats::tell_unroutable() {
   }
 }
 
-
 }  // namespace coney

@@ -79,5 +79,4 @@ class ChannelStats {
   UnroutableNotes unroutable_;
 };
 
-
 }  // namespace coney

@@ -106,13 +106,16 @@ void Router::publish(const Envelope& envelope, const std::function<MessageRef()>
   RoutingCatalog& catalog = client_.catalog();
   const Vhost& vhost = client_.vhost();
   const bool by_keys = find_queues(vhost, exchange, keys, envelope);
-  take_route(route_.exchange && route_.exchange->record == exchange.record ? route_.exchange : catalog.counters_of(exchange));
+  take_route(route_.exchange && route_.exchange->record == exchange.record
+                 ? route_.exchange
+                 : catalog.counters_of(exchange));
   // Only what depends on exchange and key alone may be kept.
   const bool tracing = catalog.tracing() && vhost.tracing;
   const bool stays = by_keys && requesters.empty() && envelope.is_plain && !tracing;
   route_.version = stays ? catalog.version() : 0;
   if (!tracing && (permitted_.version != catalog.version() || permitted_.exchange != &exchange)) {
-    permitted_ = {catalog.version(), &vhost, &exchange, restricts_keys(client_, *exchange.record), route_.exchange};
+    permitted_ = {catalog.version(), &vhost, &exchange, restricts_keys(client_, *exchange.record),
+                  route_.exchange};
   }
   MessageRef message = take_message();
   if (const auto& expiration = envelope.properties->expiration)

@@ -152,7 +152,7 @@ class Router {
     const Vhost* vhost = nullptr;
     const Exchange* exchange = nullptr;
     bool checks_keys = false;  // Otherwise, any routing key is allowed.
-std::shared_ptr<ExchangeCounters> counters;
+    std::shared_ptr<ExchangeCounters> counters;
   };
 
   bool is_permitted(const Envelope& envelope);

@@ -1,6 +1,7 @@
 #include "broker/cluster/lane_receiver.h"
 
 #include <cassert>
+
 #include "persistence/encoding.h"
 
 namespace coney {

@@ -7,10 +7,11 @@
 #include <deque>
 #include <functional>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <vector>
+
 #include "persistence/groups/payload.h"
-#include <optional>
 
 namespace coney {
 
@@ -22,7 +23,8 @@ class LaneReceiver {
 
   // The functions are called one at a time, and must not use this object. `resume` gets a
   // connection that is no longer full.
-  LaneReceiver(std::size_t connections, std::function<void(Payload)> deliver, std::function<void(std::size_t)> resume)
+  LaneReceiver(std::size_t connections, std::function<void(Payload)> deliver,
+               std::function<void(std::size_t)> resume)
       : deliver_(std::move(deliver)), resume_(std::move(resume)), connections_(connections) {}
 
   // Messages wait for the first call. A message that comes after `until` makes the lane fail: this

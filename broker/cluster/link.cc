@@ -11,7 +11,6 @@
 namespace coney {
 namespace {
 
-
 constexpr std::size_t kHead = sizeof(std::uint32_t);  // The size of a frame's length field.
 constexpr std::size_t kBuffer = std::size_t{16} * 1024;
 constexpr std::size_t kTlsBuffer = 4 * kBuffer;
@@ -218,32 +217,33 @@ void Link::tick() {
 // --- messages ------------------------------------------------------------------------------------
 
 void Link::read_on() {
-if (!is_paused_ || !is_open()) return;
-heard_ = std::chrono::steady_clock::now();
-read();
+  if (!is_paused_ || !is_open()) return;
+  heard_ = std::chrono::steady_clock::now();
+  read();
 }
 
-bool Link::move_to(LinkOwner& owner, boost::asio::io_context& loop, std::chrono::milliseconds longest_silence) {
-assert(may_move());
-boost::system::error_code error;
-boost::asio::ip::tcp::socket moved(loop);
-const auto protocol = socket_.local_endpoint(error).protocol();
-const int descriptor = socket_.release(error);
-moved.assign(protocol, descriptor, error);
-error ? void(::close(descriptor)) : void(moved.non_blocking(true, error));
-if (error) {
-close(error.message());
-return false;
-}
-socket_ = std::move(moved);
-owner_ = &owner;
-longest_silence_ = longest_silence;
-return true;
+bool Link::move_to(LinkOwner& owner, boost::asio::io_context& loop,
+                   std::chrono::milliseconds longest_silence) {
+  assert(may_move());
+  boost::system::error_code error;
+  boost::asio::ip::tcp::socket moved(loop);
+  const auto protocol = socket_.local_endpoint(error).protocol();
+  const int descriptor = socket_.release(error);
+  moved.assign(protocol, descriptor, error);
+  error ? void(::close(descriptor)) : void(moved.non_blocking(true, error));
+  if (error) {
+    close(error.message());
+    return false;
+  }
+  socket_ = std::move(moved);
+  owner_ = &owner;
+  longest_silence_ = longest_silence;
+  return true;
 }
 
 void Link::read() {
-is_paused_ = is_open() && !owner_->link_may_read(*this);
-if (is_paused_) return;
+  is_paused_ = is_open() && !owner_->link_may_read(*this);
+  if (is_paused_) return;
   auto came = owner_->locked(
       [self = shared_from_this(), connection = connection_](const auto& error, std::size_t count) {
         if (self->state_ == State::kClosed || self->connection_ != connection) return;

@@ -2,6 +2,7 @@
 // One connection to another node: TLS, the proofs of both sides, then messages in both directions.
 // Used by the thread that holds the owner's loop_mutex().
 
+#include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <chrono>
 #include <cstdint>
@@ -18,7 +19,6 @@
 #include "broker/cluster/link_tls.h"
 #include "broker/model/message/parcel.h"
 #include "persistence/byte_buffer.h"
-#include <boost/asio/io_context.hpp>
 
 namespace coney {
 
@@ -56,8 +56,8 @@ class LinkOwner {
   virtual bool link_opened(const std::shared_ptr<Link>& link) = 0;
   virtual void link_closed(Link& link, const std::string& reason) = 0;
   virtual void link_received(Link& link, Payload message) = 0;
-// After false, an open link reads nothing until read_on().
-virtual bool link_may_read(Link& /*link*/) { return true; }
+  // After false, an open link reads nothing until read_on().
+  virtual bool link_may_read(Link& /*link*/) { return true; }
 
   // The loop's handlers hold this mutex, so that another thread can use the links between them.
   std::mutex& loop_mutex() { return loop_mutex_; }
@@ -91,12 +91,13 @@ class Link final : public std::enable_shared_from_this<Link> {
   // Call it a few times a second. Sends a keepalive, and closes the link if the peer is silent or
   // does not authenticate in time.
   void tick();
-void read_on();
+  void read_on();
 
-bool may_move() const { return is_open() && is_paused_ && !writes_; }
-// Afterwards only the new owner may use the link. Returns false if the link has closed instead.
-// REQUIRES: may_move()
-bool move_to(LinkOwner& owner, boost::asio::io_context& loop, std::chrono::milliseconds longest_silence);
+  bool may_move() const { return is_open() && is_paused_ && !writes_; }
+  // Afterwards only the new owner may use the link. Returns false if the link has closed instead.
+  // REQUIRES: may_move()
+  bool move_to(LinkOwner& owner, boost::asio::io_context& loop,
+               std::chrono::milliseconds longest_silence);
 
   const LinkGreeting& peer() const { return peer_; }
   // The session of a link that this node has dialled, even before the peer answers; otherwise 0.
@@ -161,7 +162,7 @@ bool move_to(LinkOwner& owner, boost::asio::io_context& loop, std::chrono::milli
   ByteBuffer undecrypted_;
   std::deque<Payload> unwritten_, encrypted_;
   bool writes_ = false, is_paused_ = false;
-std::chrono::milliseconds longest_silence_ = kLongestSilence;
+  std::chrono::milliseconds longest_silence_ = kLongestSilence;
   bool was_closed_by_peer_ = false;
   std::chrono::steady_clock::time_point heard_ = std::chrono::steady_clock::now();
 };

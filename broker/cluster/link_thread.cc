@@ -1,9 +1,10 @@
 #include "broker/cluster/link_thread.h"
 
 #include <algorithm>
-#include <cassert>
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/post.hpp>
+#include <cassert>
+
 #include "persistence/thread_name.h"
 
 namespace coney {
@@ -15,11 +16,12 @@ constexpr std::chrono::seconds kSpreadKeepalive{2}, kSpreadSilence{7};
 
 }  // namespace
 
-LinkThread::LinkThread(std::size_t index) : index_(index), thread_([this] {
-  name_this_thread("link-" + std::to_string(index_));
-  const auto work = boost::asio::make_work_guard(loop_);
-  loop_.run();
-}) {}
+LinkThread::LinkThread(std::size_t index)
+    : index_(index), thread_([this] {
+        name_this_thread("link-" + std::to_string(index_));
+        const auto work = boost::asio::make_work_guard(loop_);
+        loop_.run();
+      }) {}
 
 void LinkThread::stop() {
   loop_.stop();
@@ -39,11 +41,11 @@ bool LinkThread::adopt(const Receiver& lane, const std::shared_ptr<Link>& link) 
 
 void LinkThread::review() {
   boost::asio::post(loop_, locked([this] {
-    for (const auto& [lane, link] : std::vector(connections_)) {
-      const std::string failure = lane->failure();
-      failure.empty() ? link->read_on() : link->close(failure);
-    }
-  }));
+                      for (const auto& [lane, link] : std::vector(connections_)) {
+                        const std::string failure = lane->failure();
+                        failure.empty() ? link->read_on() : link->close(failure);
+                      }
+                    }));
 }
 
 void LinkThread::tick_later() {
@@ -56,7 +58,8 @@ void LinkThread::tick_later() {
 }
 
 std::vector<LinkThread::Connection>::iterator LinkThread::find(const Link& link) {
-  const auto found = std::ranges::find_if(connections_, [&link](const Connection& each) { return each.link.get() == &link; });
+  const auto found = std::ranges::find_if(
+      connections_, [&link](const Connection& each) { return each.link.get() == &link; });
   assert(found != connections_.end());
   return found;
 }

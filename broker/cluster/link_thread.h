@@ -8,6 +8,7 @@
 #include <mutex>
 #include <thread>
 #include <vector>
+
 #include "broker/cluster/lane_receiver.h"
 #include "broker/cluster/link.h"
 

@@ -1,6 +1,5 @@
 #include "broker/cluster/mesh.h"
 
-
 #include <boost/asio/connect.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
@@ -16,8 +15,8 @@
 #include "broker/cluster/listen.h"
 #include "broker/cluster/name_lookups.h"
 #include "broker/cluster/old_nodes.h"
-#include "broker/cluster/tunnels.h"
 #include "broker/cluster/spread_lane.h"
+#include "broker/cluster/tunnels.h"
 #include "persistence/thread_name.h"
 
 namespace coney {
@@ -64,16 +63,16 @@ class Mesh::Impl final : public LinkOwner {
   bool link_opened(const std::shared_ptr<Link>& link) override;
   void link_closed(Link& link, const std::string& reason) override;
   void link_received(Link& link, Payload message) override;
-bool link_may_read(Link& link) override { return link.peer().lane < kFirstSpreadLane; }
+  bool link_may_read(Link& link) override { return link.peer().lane < kFirstSpreadLane; }
 
  private:
   struct Peer {
     NodeRecord record;  // An empty name means that there is no such node.
     std::uint64_t session = 0;
     std::array<std::shared_ptr<Link>, kLanes> links;
-// If it is set, the second of the links carries only the tunnels of other nodes.
-std::shared_ptr<SpreadLane> spread;
-tcp::endpoint dialled;
+    // If it is set, the second of the links carries only the tunnels of other nodes.
+    std::shared_ptr<SpreadLane> spread;
+    tcp::endpoint dialled;
     std::chrono::steady_clock::time_point next_dial{};
     std::deque<std::shared_ptr<tcp::socket>> calls;  // Pending connection attempts.
     bool resolves = false;
@@ -82,12 +81,12 @@ tcp::endpoint dialled;
     std::string last_trouble;  // Each failure is logged only once in a row.
   };
   // Other threads reach a connected node's spread lane here, without the mesh's thread.
-struct Way {
-std::mutex mutex;
-std::shared_ptr<SpreadLane> lane;
-std::uint64_t losses = 0;
-};
-struct Outgoing {
+  struct Way {
+    std::mutex mutex;
+    std::shared_ptr<SpreadLane> lane;
+    std::uint64_t losses = 0;
+  };
+  struct Outgoing {
     NodeNumber to{};
     Lane lane{};
     std::vector<Parcel> messages;
@@ -102,11 +101,11 @@ struct Outgoing {
   void dial(NodeNumber node, const std::vector<tcp::endpoint>& places, Lane lane);
   void answered(NodeNumber node, tcp::socket socket, Lane lane);
   void dial_spread(NodeNumber node);
-std::shared_ptr<SpreadLane> make_spread(const LinkGreeting& greeting);
-void complete(NodeNumber node);
-void tick_spread(NodeNumber node);
-void update_way(NodeNumber node);
-static void hang_up(Peer& other, std::size_t kept);
+  std::shared_ptr<SpreadLane> make_spread(const LinkGreeting& greeting);
+  void complete(NodeNumber node);
+  void tick_spread(NodeNumber node);
+  void update_way(NodeNumber node);
+  static void hang_up(Peer& other, std::size_t kept);
   void trouble(NodeNumber node, const std::string& what);
   void drop(NodeNumber node, const std::string& reason);
   void tick();
@@ -126,7 +125,7 @@ static void hang_up(Peer& other, std::size_t kept);
   MeshEvents& events_;
   unsigned shards_ = 0;
   std::vector<std::unique_ptr<LinkThread>> threads_;
-asio::io_context context_{1};
+  asio::io_context context_{1};
   tcp::acceptor acceptor_{context_};
   bool accepts_ = false;
   NameLookups lookups_{context_};
@@ -134,7 +133,7 @@ asio::io_context context_{1};
   OldNodes old_nodes_{context_, lookups_, place_};
   std::vector<Peer> peers_;  // Indexed by node number.
   std::array<Way, kNumbers> ways_;
-// Links that are not authenticated yet, or carry a JoinRequest.
+  // Links that are not authenticated yet, or carry a JoinRequest.
   std::vector<std::shared_ptr<Link>> strangers_;
   // Messages that a node has sent before both of its connections were open.
   EarlyMail<NodeNumber, std::pair<Lane, Payload>> early_;
@@ -160,8 +159,9 @@ std::optional<std::string> Mesh::Impl::start(unsigned shards) {
   tunnels_.emplace(greeting(Lane::kAgreement, random_()), send_directly, events_);
   if (auto failure = listen_for_links(acceptor_, place_.listen_host, place_.port)) return failure;
   const std::lock_guard lock(loop_mutex());
-  for (std::size_t n = 0; n != spread_for(shards); ++n) threads_.push_back(std::make_unique<LinkThread>(n));
-runs_ = true;
+  for (std::size_t n = 0; n != spread_for(shards); ++n)
+    threads_.push_back(std::make_unique<LinkThread>(n));
+  runs_ = true;
   tick();
   thread_ = std::thread([this] {
     name_this_thread("links");
@@ -173,7 +173,7 @@ runs_ = true;
 void Mesh::Impl::stop() {
   context_.stop();
   if (thread_.joinable()) thread_.join();
-for (const auto& thread : threads_) thread->stop();
+  for (const auto& thread : threads_) thread->stop();
   const std::lock_guard lock(loop_mutex());
   runs_ = false;
 }
@@ -211,13 +211,13 @@ void Mesh::Impl::dial(NodeNumber node, const std::vector<tcp::endpoint>& places,
   hang_up(peer(node), kMostCalls - 1);
   const auto socket = peer(node).calls.emplace_back(std::make_shared<tcp::socket>(context_));
   const auto connected = [=, this](const auto& error, const tcp::endpoint& place) {
-if (std::erase(peer(node).calls, socket) == 0) return;
+    if (std::erase(peer(node).calls, socket) == 0) return;
     if (error == asio::error::connection_refused) events_.ended(node);
     if (error)
       return lane == Lane::kAgreement ? trouble(node, error.message())
                                       : drop(node, error.message());
     peer(node).dialled = place;
-answered(node, std::move(*socket), lane);
+    answered(node, std::move(*socket), lane);
     if (lane == Lane::kAgreement) dial(node, places, Lane::kMessages);
   };
   asio::async_connect(*socket, places, locked(connected));
@@ -235,29 +235,29 @@ void Mesh::Impl::answered(NodeNumber node, tcp::socket socket, Lane lane) {
 }
 
 void Mesh::Impl::dial_spread(NodeNumber node) {
-Peer& other = peer(node);
-other.next_dial = std::chrono::steady_clock::now() + kDialAgain;
-for (std::size_t n = 0; n != other.spread->width(); ++n) {
-const auto socket = other.calls.emplace_back(std::make_shared<tcp::socket>(context_));
-const auto connected = [=, this](const auto& error) {
-if (std::erase(peer(node).calls, socket) == 0) return;
-if (error) return drop(node, error.message());
-LinkGreeting own = greeting(Lane::kMessages, peer(node).session);
-own.lane = kFirstSpreadLane + n;
-strangers_.push_back(std::make_shared<Link>(std::move(*socket), *this, place_, own, true));
-strangers_.back()->start();
-};
-socket->async_connect(other.dialled, locked(connected));
-}
+  Peer& other = peer(node);
+  other.next_dial = std::chrono::steady_clock::now() + kDialAgain;
+  for (std::size_t n = 0; n != other.spread->width(); ++n) {
+    const auto socket = other.calls.emplace_back(std::make_shared<tcp::socket>(context_));
+    const auto connected = [=, this](const auto& error) {
+      if (std::erase(peer(node).calls, socket) == 0) return;
+      if (error) return drop(node, error.message());
+      LinkGreeting own = greeting(Lane::kMessages, peer(node).session);
+      own.lane = kFirstSpreadLane + n;
+      strangers_.push_back(std::make_shared<Link>(std::move(*socket), *this, place_, own, true));
+      strangers_.back()->start();
+    };
+    socket->async_connect(other.dialled, locked(connected));
+  }
 }
 
 std::shared_ptr<SpreadLane> Mesh::Impl::make_spread(const LinkGreeting& greeting) {
-const std::size_t width = std::min(threads_.size(), spread_for(greeting.shards));
-if (width == 0 || greeting.version < link_version::kSpreadLanes) return nullptr;
-const auto deliver = [this, node = node_of(greeting.member)](Payload message) {
-events_.received(node, Lane::kMessages, std::move(message));
-};
-return std::make_shared<SpreadLane>(std::span(threads_).first(width), deliver);
+  const std::size_t width = std::min(threads_.size(), spread_for(greeting.shards));
+  if (width == 0 || greeting.version < link_version::kSpreadLanes) return nullptr;
+  const auto deliver = [this, node = node_of(greeting.member)](Payload message) {
+    events_.received(node, Lane::kMessages, std::move(message));
+  };
+  return std::make_shared<SpreadLane>(std::span(threads_).first(width), deliver);
 }
 
 // Cancels all connection attempts except the latest `kept`.
@@ -284,12 +284,12 @@ bool Mesh::Impl::link_opened(const std::shared_ptr<Link>& link) {
   const NodeNumber node = node_of(greeting.member);
   Peer& other = peer(node);
   const bool is_known = !other.record.name.empty() && other.record.member == greeting.member;
-  if (!is_known || node == self() ) return false;
-if (greeting.lane >= kFirstSpreadLane) {
-// The connection can move when its handlers have returned.
-asio::post(context_, locked([this, node] { complete(node); }));
-return other.session == greeting.session && other.spread && other.spread->add(link);
-}
+  if (!is_known || node == self()) return false;
+  if (greeting.lane >= kFirstSpreadLane) {
+    // The connection can move when its handlers have returned.
+    asio::post(context_, locked([this, node] { complete(node); }));
+    return other.session == greeting.session && other.spread && other.spread->add(link);
+  }
   if (other.session != greeting.session) {
     if (node > self()) return false;  // This node has dialled again meanwhile.
     drop(node, "the peer has opened a new link");
@@ -297,41 +297,41 @@ return other.session == greeting.session && other.spread && other.spread->add(li
   }
   other.links[greeting.lane] = link;
   if (!other.spread) other.spread = make_spread(greeting);
-if (other.spread && node > self() && other.links[0] && other.links[1]) dial_spread(node);
-complete(node);
-return true;
+  if (other.spread && node > self() && other.links[0] && other.links[1]) dial_spread(node);
+  complete(node);
+  return true;
 }
 
 // The node is connected when all connections of its link are open.
 void Mesh::Impl::complete(NodeNumber node) {
-Peer& other = peer(node);
-if (other.connected || !other.links[0] || !other.links[1]) return;
-if (const auto spread = other.spread; spread && !spread->complete()) return;
-const LinkGreeting greeting = other.links[0]->peer();
+  Peer& other = peer(node);
+  if (other.connected || !other.links[0] || !other.links[1]) return;
+  if (const auto spread = other.spread; spread && !spread->complete()) return;
+  const LinkGreeting greeting = other.links[0]->peer();
   other.connected = true;
   other.last_trouble.clear();
   log::info(Category::kDefault, "node {} is connected", name(node));
   old_nodes_.linked(greeting);
   tunnels_->linked(node, greeting);
   update_way(node);
-events_.connected(node, greeting);
+  events_.connected(node, greeting);
   for (auto& [lane, message] : early_.take(node)) take(node, lane, std::move(message));
-tick_spread(node);
+  tick_spread(node);
 }
 
 void Mesh::Impl::tick_spread(NodeNumber node) {
-const auto spread = peer(node).spread;
-if (!spread) return;
-if (const std::string failure = spread->tick(); !failure.empty()) return drop(node, failure);
-if (!peer(node).connected) return complete(node);
-spread->receiver().deliver_until(std::chrono::steady_clock::now() + kLongestSilence);
+  const auto spread = peer(node).spread;
+  if (!spread) return;
+  if (const std::string failure = spread->tick(); !failure.empty()) return drop(node, failure);
+  if (!peer(node).connected) return complete(node);
+  spread->receiver().deliver_until(std::chrono::steady_clock::now() + kLongestSilence);
 }
 
 void Mesh::Impl::update_way(NodeNumber node) {
-Way& way = ways_[static_cast<std::size_t>(node)];
-const std::lock_guard lock(way.mutex);
-way.lane = peer(node).spread;
-way.losses = peer(node).losses + tunnels_->losses(node);
+  Way& way = ways_[static_cast<std::size_t>(node)];
+  const std::lock_guard lock(way.mutex);
+  way.lane = peer(node).spread;
+  way.losses = peer(node).losses + tunnels_->losses(node);
 }
 
 void Mesh::Impl::link_closed(Link& link, const std::string& reason) {
@@ -368,8 +368,8 @@ void Mesh::Impl::drop(NodeNumber node, const std::string& reason) {
     if (link) link->close(reason);
   }
   if (const auto spread = std::exchange(other.spread, nullptr)) spread->close(reason);
-update_way(node);
-if (!was_connected) return trouble(node, reason);
+  update_way(node);
+  if (!was_connected) return trouble(node, reason);
   log::warning(Category::kDefault, "node {} is gone: {}", name(node), reason);
   ++other.losses;
   events_.disconnected(node);
@@ -387,7 +387,7 @@ void Mesh::Impl::tick() {
     for (const auto& link : std::array(other.links)) {
       if (link) link->tick();
     }
-tick_spread(node);
+    tick_spread(node);
   }
   for (const auto& link : std::vector(strangers_)) link->tick();
   old_nodes_.tick();
@@ -441,9 +441,10 @@ void Mesh::Impl::link_received(Link& link, Payload message) {
   }
   const NodeNumber node = node_of(from.member);
   if (from.lane >= kFirstSpreadLane) {  // The message has come together with the handshake.
-return peer(node).spread->receiver().receive(from.lane - kFirstSpreadLane, std::move(message), std::chrono::steady_clock::now());
-}
-const auto lane = static_cast<Lane>(from.lane);
+    return peer(node).spread->receiver().receive(from.lane - kFirstSpreadLane, std::move(message),
+                                                 std::chrono::steady_clock::now());
+  }
+  const auto lane = static_cast<Lane>(from.lane);
   if (!peer(node).connected) return void(early_.hold(node, {lane, std::move(message)}));
   take(node, lane, std::move(message));
 }
@@ -459,15 +460,15 @@ void Mesh::Impl::send(NodeNumber to, Lane lane, std::vector<Parcel> messages,
   assert(to != self());
   const bool may_write_here = losses && are_small(messages);
   if (lane == Lane::kMessages) {
-Way& way = ways_[static_cast<std::size_t>(to)];
-std::unique_lock lock(way.mutex);
-if (const auto spread = way.lane) {
-if (losses && *losses != way.losses) return;
-lock.unlock();
-return spread->send(std::move(messages), may_write_here);
-}
-}
-bool is_first = false;
+    Way& way = ways_[static_cast<std::size_t>(to)];
+    std::unique_lock lock(way.mutex);
+    if (const auto spread = way.lane) {
+      if (losses && *losses != way.losses) return;
+      lock.unlock();
+      return spread->send(std::move(messages), may_write_here);
+    }
+  }
+  bool is_first = false;
   {
     std::lock_guard lock(mutex_);
     is_first = outgoing_.empty();
@@ -495,7 +496,7 @@ void Mesh::Impl::hand_out() {
       continue;
     }
     if (other.spread && each.lane == Lane::kMessages) continue;  // They are older than the link.
-assert(other.session != 0 && other.links[0] && other.links[1]);
+    assert(other.session != 0 && other.links[0] && other.links[1]);
     Link& link = *other.links[static_cast<std::size_t>(each.lane)];
     for (Parcel& message : each.messages) link.add(std::move(message));
     link.write_at_once();

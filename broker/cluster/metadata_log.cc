@@ -464,11 +464,11 @@ void MetadataLog::send_snapshots() {
 }
 
 bool MetadataLog::wants_compaction() const {
-return group_ && kept_records_ >= kMostRecords && committed_.empty();
+  return group_ && kept_records_ >= kMostRecords && committed_.empty();
 }
 
 void MetadataLog::compact() {
-assert(wants_compaction() && !proposal_);
+  assert(wants_compaction() && !proposal_);
   compacting_ = true;
   group_->checkpoint(milliseconds());
   kept_records_ = 0;

@@ -82,8 +82,8 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
     return up_to_date_ && group_ && group_->holds_lease(milliseconds());
   }
   void work() override;
-bool wants_compaction() const override;
-void compact() override;
+  bool wants_compaction() const override;
+  void compact() override;
   std::optional<Time> next_call() const override;
 
  private:

@@ -3,6 +3,7 @@
 #include <boost/asio/post.hpp>
 #include <system_error>
 #include <thread>
+
 #include "persistence/thread_name.h"
 
 namespace coney {
@@ -52,7 +53,7 @@ void NameLookups::start(const std::string& key, Lookup lookup, Then then) {
   if (waiting.size() > 1) return;
   try {
     std::thread([lifeline = lifeline_, key, lookup = std::move(lookup)] {
-name_this_thread("lookup");
+      name_this_thread("lookup");
       boost::asio::io_context own(1);
       tcp::resolver resolver(own);
       Found found = lookup(resolver);

@@ -110,7 +110,7 @@ class RestoreInquiry {
     has_begun_ = true;
     std::atomic<bool> is_done = false;
     std::thread thread([&] {
-name_this_thread("restore");
+      name_this_thread("restore");
       work();
       is_done = true;
     });

@@ -1,14 +1,18 @@
 #include "broker/cluster/spread_lane.h"
 
 #include <algorithm>
+
 #include "persistence/encoding.h"
 
 namespace coney {
 
-SpreadLane::SpreadLane(std::span<const std::unique_ptr<LinkThread>> threads, std::function<void(Payload)> deliver)
+SpreadLane::SpreadLane(std::span<const std::unique_ptr<LinkThread>> threads,
+                       std::function<void(Payload)> deliver)
     : threads_(threads),
-      receiver_(std::make_shared<LaneReceiver>(threads.size(), std::move(deliver), [threads](std::size_t n) { threads[n]->review(); })),
-      added_(threads.size()), has_moved_(threads.size()) {}
+      receiver_(std::make_shared<LaneReceiver>(threads.size(), std::move(deliver),
+                                               [threads](std::size_t n) { threads[n]->review(); })),
+      added_(threads.size()),
+      has_moved_(threads.size()) {}
 
 // The threads take turns. Messages that can still join a write stay with its thread.
 void SpreadLane::send(std::vector<Parcel> messages, bool may_write_here) {
@@ -18,10 +22,12 @@ void SpreadLane::send(std::vector<Parcel> messages, bool may_write_here) {
   std::size_t bytes = 0;
   for (std::size_t n = 0; n != messages.size(); ++n) {
     for (const Payload& piece : messages[n]) bytes += piece->size();
-    messages[n].insert(messages[n].begin(), Payload(numbers, {numbers.get() + n * kNumber, kNumber}));
+    messages[n].insert(messages[n].begin(),
+                       Payload(numbers, {numbers.get() + n * kNumber, kNumber}));
   }
   std::unique_lock lock(mutex_);
-  for (std::size_t n = 0; n != messages.size(); ++n) encoding::store(numbers.get() + n * kNumber, next_++);
+  for (std::size_t n = 0; n != messages.size(); ++n)
+    encoding::store(numbers.get() + n * kNumber, next_++);
   if (bytes_of_turn_ >= kLongestTurn || !threads_[turn_]->has_unwritten()) {
     turn_ = (turn_ + 1) % width();
     bytes_of_turn_ = 0;

@@ -7,6 +7,7 @@
 #include <mutex>
 #include <span>
 #include <vector>
+
 #include "broker/cluster/link_thread.h"
 
 namespace coney {
@@ -20,7 +21,8 @@ constexpr std::size_t spread_for(std::uint64_t shards) {
 class SpreadLane {
  public:
   // The lane has one connection on each of the threads, which must outlive it.
-  SpreadLane(std::span<const std::unique_ptr<LinkThread>> threads, std::function<void(Payload)> deliver);
+  SpreadLane(std::span<const std::unique_ptr<LinkThread>> threads,
+             std::function<void(Payload)> deliver);
 
   // Any thread. See LinkThread::write().
   void send(std::vector<Parcel> messages, bool may_write_here);

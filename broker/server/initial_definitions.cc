@@ -52,9 +52,10 @@ SetupResult<HttpReply> download(const HttpUrl& url, const TlsConfig& tls) {
       {.files = tls},
       {.request = std::chrono::minutes(1), .body = kLongestDefinitions, .may_leave_host = true});
   if (!client) return SetupError{"definitions.tls: " + client.error().reason};
-  std::packaged_task<SetupResult<HttpReply>()> task(
-      [url, own = std::move(*client)] {
-name_this_thread("download"); return own->request(url); });
+  std::packaged_task<SetupResult<HttpReply>()> task([url, own = std::move(*client)] {
+    name_this_thread("download");
+    return own->request(url);
+  });
   auto reply = task.get_future();
   std::thread thread(std::move(task));
   while (reply.wait_for(std::chrono::seconds(0)) != std::future_status::ready) {

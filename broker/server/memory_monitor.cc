@@ -46,10 +46,11 @@ std::uint64_t page_size() {
 }  // namespace
 
 unsigned default_shards(unsigned processors, std::uint64_t memory_limit) {
-constexpr std::uint64_t kPerShard = std::uint64_t{32} << 20, kFewest = 2;
-// A limit of 0 only blocks the publishers for a while.
-if (memory_limit == 0) return processors;
-return static_cast<unsigned>(std::min<std::uint64_t>(processors, std::max(kFewest, memory_limit / kPerShard)));
+  constexpr std::uint64_t kPerShard = std::uint64_t{32} << 20, kFewest = 2;
+  // A limit of 0 only blocks the publishers for a while.
+  if (memory_limit == 0) return processors;
+  return static_cast<unsigned>(
+      std::min<std::uint64_t>(processors, std::max(kFewest, memory_limit / kPerShard)));
 }
 
 std::uint64_t memory_limit(const ResourceLimit& watermark, std::uint64_t memory) {

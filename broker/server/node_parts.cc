@@ -13,13 +13,13 @@
 #include "broker/protocols/mqtt/state/mqtt_service.h"
 #include "broker/queue/storage/node_storage.h"
 #include "broker/server/initial_definitions.h"
+#include "broker/server/memory_monitor.h"
 #include "broker/server/processors.h"
 #include "broker/server/topology_mailer.h"
 #include "broker/shard/shard.h"
 #include "broker/topology/topology.h"
 #include "persistence/definitions/definition_store.h"
 #include "persistence/recovery/missing_definitions.h"
-#include "broker/server/memory_monitor.h"
 
 namespace coney {
 namespace {
@@ -233,8 +233,10 @@ NodeParts::Failure NodeParts::join_cluster() {
 
 NodeParts::Failure NodeParts::make_shards() {
   const Config& config = context_.config;
-const std::uint64_t limit = memory_limit(config.memory_high_watermark, config.total_memory.value_or(available_memory()));
-const unsigned wanted = config.shards != 0 ? config.shards : default_shards(usable_processors(), limit);
+  const std::uint64_t limit =
+      memory_limit(config.memory_high_watermark, config.total_memory.value_or(available_memory()));
+  const unsigned wanted =
+      config.shards != 0 ? config.shards : default_shards(usable_processors(), limit);
   const unsigned count = std::clamp(wanted, 1u, cluster_ ? kMaxShards - 1 : kMaxShards);
   for (unsigned n = 0; n != count; ++n) {
     shards_.push_back(std::make_unique<Shard>(local_shard(n), context_));

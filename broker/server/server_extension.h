@@ -6,8 +6,8 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include "broker/topology/catalog.h"
 
+#include "broker/topology/catalog.h"
 
 namespace coney {
 

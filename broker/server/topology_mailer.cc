@@ -1,26 +1,26 @@
 #include "broker/server/topology_mailer.h"
 
 #include "broker/bridge/bridges.h"
+#include "broker/shard/concerned_shards.h"
 #include "broker/shard/shard.h"
 #include "broker/shard/shard_routes.h"
-#include "broker/shard/concerned_shards.h"
 
 namespace coney {
 
 void TopologyMailer::publish(const CatalogUpdatePtr& update) {
   const std::vector<Shard*>& shards = context_.shards;
-const auto concerned = concerned_shards(published_, update->changes, shards.size());
-published_ = update->catalog;
-for (std::size_t n = 0; n != shards.size(); ++n) {
-if (concerned[n]) send(shards[n]->id(), ChangesMail{update});
-}
-// A sleeping shard must not keep the changes of a large import in memory.
-const CatalogUpdatePtr version = share(CatalogUpdate{{}, published_});
-for (std::size_t n = 0; n != shards.size(); ++n) {
-if (!concerned[n]) shards[n]->leave_version(version);
-}
-for (const auto& extension : extensions_) extension->apply(update);
-bridges_.apply(update->changes);
+  const auto concerned = concerned_shards(published_, update->changes, shards.size());
+  published_ = update->catalog;
+  for (std::size_t n = 0; n != shards.size(); ++n) {
+    if (concerned[n]) send(shards[n]->id(), ChangesMail{update});
+  }
+  // A sleeping shard must not keep the changes of a large import in memory.
+  const CatalogUpdatePtr version = share(CatalogUpdate{{}, published_});
+  for (std::size_t n = 0; n != shards.size(); ++n) {
+    if (!concerned[n]) shards[n]->leave_version(version);
+  }
+  for (const auto& extension : extensions_) extension->apply(update);
+  bridges_.apply(update->changes);
 }
 
 void TopologyMailer::announce(const std::vector<BrokerEvent>& events) {

@@ -35,7 +35,7 @@ class TopologyMailer final : public TopologySink {
   Bridges& bridges_;
   const std::vector<std::unique_ptr<ServerExtension>>& extensions_;
   Catalog published_;
-std::vector<Mail> batch_;  // It is empty between calls, and keeps its memory.
+  std::vector<Mail> batch_;  // It is empty between calls, and keeps its memory.
 };
 
 }  // namespace coney

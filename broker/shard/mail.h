@@ -19,9 +19,9 @@
 #include "broker/queue/interfaces/queue_client.h"
 #include "broker/queue/interfaces/queue_host.h"
 #include "broker/queue/storage/storage_mail.h"
+#include "broker/topology/catalog.h"
 #include "broker/topology/topology.h"
 #include "persistence/groups/payload.h"
-#include "broker/topology/catalog.h"
 
 namespace coney {
 
@@ -170,8 +170,8 @@ struct DirectReplyQueryMail {
 
 struct ChangesMail {
   CatalogUpdatePtr update;
-// Otherwise the shard only takes the new version, and may have skipped other such versions.
-bool concerns_shard = true;
+  // Otherwise the shard only takes the new version, and may have skipped other such versions.
+  bool concerns_shard = true;
 };
 struct TopologyAnswerMail {
   ConnectionId to;

@@ -1,6 +1,5 @@
 #include "broker/shard/shard.h"
 
-
 #include <algorithm>
 
 #include "broker/base/transport/file_descriptor.h"
@@ -111,7 +110,7 @@ void Shard::turn() {
   bytes_this_turn_ = 0;
   scan_work_ = 0;
   if (inbox_.has_left_version()) drain_inbox();  // Timers route dead letters.
-loop_->run_tasks(now_);
+  loop_->run_tasks(now_);
   while (bytes_this_turn_ < kBytesPerTurn && loop_->serve_socket()) {
   }
   drain_inbox();
@@ -171,7 +170,7 @@ void Shard::deliver_mail(Mail&& mail) {
 }
 
 void Shard::leave_version(const CatalogUpdatePtr& version) {
-if (inbox_.leave_version(version)) wake();
+  if (inbox_.leave_version(version)) wake();
 }
 
 void Shard::deliver_task(std::function<void()> task) {

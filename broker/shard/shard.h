@@ -57,8 +57,8 @@ class Shard final : public QueueHost {
   void deliver_mail(std::vector<Mail>& batch);
   void deliver_mail(Mail&& mail);
   // For a version of the catalog whose changes do not concern this shard, which sleeps on.
-void leave_version(const CatalogUpdatePtr& version);
-void start();  // the thread
+  void leave_version(const CatalogUpdatePtr& version);
+  void start();  // the thread
   void join();   // after a ShutDownMail, when the last connection is gone or the grace is over
   // On this shard's thread, behind the mail that is there.
   void deliver_task(std::function<void()> task);

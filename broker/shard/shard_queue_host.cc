@@ -46,7 +46,7 @@ void Shard::queue_serves(QueueId queue) {
 
 void Shard::tell_of_changes(QueueId queue) {
   queues_->tell_of_changes(queue);
-if (inbox_.await_version()) wake();
+  if (inbox_.await_version()) wake();
 }
 
 void Shard::deliver(DeliverMail&& mail, const ConsumerOptions& consumer) {

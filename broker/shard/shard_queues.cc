@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "broker/queue/storage/shard_storage.h"
+#include "broker/shard/concerned_shards.h"
 #include "broker/shard/queue_factory.h"
 #include "broker/shard/server_context.h"
 #include "broker/shard/shard_connections.h"
@@ -11,7 +12,6 @@
 #include "broker/shard/shard_requests.h"
 #include "broker/shard/shard_stats.h"
 #include "broker/topology/vhost_quota.h"
-#include "broker/shard/concerned_shards.h"
 
 namespace coney {
 namespace {
@@ -52,12 +52,12 @@ bool deletes_stream(const Catalog& catalog, const Change& change) {
 
 // concerned_shards() has to name this shard for every change that has an effect here.
 void ShardQueues::apply(const CatalogUpdate& update) {
-const Catalog before = shard_.catalog();
-shard_.catalog().advance_to(update.catalog);
-bool has_deleted_stream = false;
-for (const Change& change : update.changes) {
-if (groups()) forget_groups(before, change);
-has_deleted_stream = has_deleted_stream || deletes_stream(before, change);
+  const Catalog before = shard_.catalog();
+  shard_.catalog().advance_to(update.catalog);
+  bool has_deleted_stream = false;
+  for (const Change& change : update.changes) {
+    if (groups()) forget_groups(before, change);
+    has_deleted_stream = has_deleted_stream || deletes_stream(before, change);
     if (index_of(shard_.id()) == 0) follow_quota(shard_, change);
     const bool is_of_node =
         std::holds_alternative<NodePut>(change) || std::holds_alternative<NodeRemoved>(change);
@@ -102,10 +102,11 @@ void ShardQueues::put_queue(const QueuePut& put) {
   Queue& queue = table_.put(proxy ? std::move(made) : factory.make_local(put));
   if (shard_.stats() && !put.from_disk && !put.has_moved) {
     const bool counts = !proxy || is_first_member(shard_, put.members);
-if (counts) ++shard_.stats()->churn().queue_created;
-// forget_groups() does not see a queue that has come and gone in one commit.
-if (counts && proxy && shard_.catalog().stored_id(put.record->vhost, put.record->name, put.id) != put.stored_id)
-++shard_.stats()->churn().queue_deleted;
+    if (counts) ++shard_.stats()->churn().queue_created;
+    // forget_groups() does not see a queue that has come and gone in one commit.
+    if (counts && proxy &&
+        shard_.catalog().stored_id(put.record->vhost, put.record->name, put.id) != put.stored_id)
+      ++shard_.stats()->churn().queue_deleted;
     shard_.stats()->tell(QueueOpened{put.id});
   }
   if (put.from_disk && queue.logs()) {
@@ -123,7 +124,7 @@ void ShardQueues::put_members(const QueueMembersPut& change) {
   const Vhost* vhost = shard_.catalog().find_vhost(change.vhost);
   const CatalogQueue* queue = vhost ? vhost->find_queue(change.name) : nullptr;
   if (!queue || queue->id != change.id) return;  // A later change has removed it.
-if (queue->id.shard == shard_.id()) {
+  if (queue->id.shard == shard_.id()) {
     put_queue({.record = queue->record,
                .id = queue->id,
                .stored_id = queue->stored_id,
@@ -131,7 +132,7 @@ if (queue->id.shard == shard_.id()) {
                .home = queue->home,
                .has_moved = true,
                .members = change.members,
-.bootstrap_count = change.bootstrap_count});
+               .bootstrap_count = change.bootstrap_count});
   } else if (shard_of_replicated(queue->stored_id, shard_.server().shards.size()) ==
              index_of(shard_.id())) {
     groups()->put_elsewhere(queue->stored_id, queue->id.shard);

@@ -9,14 +9,14 @@ namespace {
 
 template <typename T>
 const T* find_in(const TextMap<Shared<T>>& map, std::string_view name) {
-const Shared<T>* found = map.find(name);
-return found ? found->get() : nullptr;
+  const Shared<T>* found = map.find(name);
+  return found ? found->get() : nullptr;
 }
 
 template <typename T>
 T* edit_in(TextMap<Shared<T>>& map, std::string_view name) {
-Shared<T>* found = map.edit_known(name);
-return found ? &found->edit() : nullptr;
+  Shared<T>* found = map.edit_known(name);
+  return found ? &found->edit() : nullptr;
 }
 
 void append_text(std::string& out, std::string_view text) {
@@ -89,19 +89,20 @@ std::shared_ptr<const PermissionRecord> Catalog::find_permission(std::string_vie
                                                                  std::string_view vhost) const {
   const User* found = find_user(user);
   const Permissions* entry = found ? found->permissions.find(vhost) : nullptr;
-return entry ? entry->record : nullptr;
+  return entry ? entry->record : nullptr;
 }
 
 std::shared_ptr<const TopicPermissionRecord> Catalog::find_topic_permission(
     std::string_view user, std::string_view vhost, std::string_view exchange) const {
   const TopicPermissions* entry = topic_permissions(user, vhost, exchange);
-return entry ? entry->record : nullptr;
+  return entry ? entry->record : nullptr;
 }
 
-const TopicPermissions* Catalog::topic_permissions(std::string_view user, std::string_view vhost, std::string_view exchange) const {
-const User* found = find_user(user);
-const auto* in_vhost = found ? found->topic_permissions.find(vhost) : nullptr;
-return in_vhost ? in_vhost->find(exchange) : nullptr;
+const TopicPermissions* Catalog::topic_permissions(std::string_view user, std::string_view vhost,
+                                                   std::string_view exchange) const {
+  const User* found = find_user(user);
+  const auto* in_vhost = found ? found->topic_permissions.find(vhost) : nullptr;
+  return in_vhost ? in_vhost->find(exchange) : nullptr;
 }
 
 bool Catalog::has_access(std::string_view user, std::string_view vhost) const {
@@ -113,8 +114,8 @@ bool Catalog::allowed(std::string_view user, std::string_view vhost, Access acce
                       std::string_view resource) const {
   const User* found = find_user(user);
   const Permissions* entry = found ? found->permissions.find(vhost) : nullptr;
-if (!entry) return false;
-const Permissions& permissions = *entry;
+  if (!entry) return false;
+  const Permissions& permissions = *entry;
   const auto& pattern = access == Access::kConfigure ? permissions.configure
                         : access == Access::kWrite   ? permissions.write
                                                      : permissions.read;
@@ -125,8 +126,8 @@ bool Catalog::topic_allowed(const TopicUser& user, std::string_view vhost,
                             std::string_view exchange, Access access,
                             std::string_view routing_key) const {
   const TopicPermissions* entry = topic_permissions(user.name, vhost, exchange);
-if (!entry) return true;
-const TopicPattern& pattern = access == Access::kRead ? entry->read : entry->write;
+  if (!entry) return true;
+  const TopicPattern& pattern = access == Access::kRead ? entry->read : entry->write;
   return pattern.matches(routing_key, user.client_id);
 }
 
@@ -137,30 +138,30 @@ const Outgoing* Catalog::find_binding(const BindingRecord& binding) const {
 }
 
 Vhost* Catalog::edit_vhost(std::string_view name) {
-return edit_in(vhosts_, name);
+  return edit_in(vhosts_, name);
 }
 
 Exchange* Catalog::edit_exchange(std::string_view vhost, std::string_view name) {
-Vhost* const in = edit_vhost(vhost);
-Exchange* const exchange = in ? edit_in(in->exchanges, name) : nullptr;
-if (exchange) destinations_.edit(exchange->destination).exchange = exchange;
-return exchange;
+  Vhost* const in = edit_vhost(vhost);
+  Exchange* const exchange = in ? edit_in(in->exchanges, name) : nullptr;
+  if (exchange) destinations_.edit(exchange->destination).exchange = exchange;
+  return exchange;
 }
 
 CatalogQueue* Catalog::edit_queue(std::string_view vhost, std::string_view name) {
-Vhost* const in = edit_vhost(vhost);
-CatalogQueue* const queue = in ? edit_in(in->queues, name) : nullptr;
-if (queue) destinations_.edit(queue->destination).queue = queue;
-return queue;
+  Vhost* const in = edit_vhost(vhost);
+  CatalogQueue* const queue = in ? edit_in(in->queues, name) : nullptr;
+  if (queue) destinations_.edit(queue->destination).queue = queue;
+  return queue;
 }
 
 Catalog::BindingTarget Catalog::edit_target(const BindingRecord& binding) {
-if (binding.destination_kind == DestinationKind::kQueue) {
-CatalogQueue* queue = edit_queue(binding.vhost, binding.destination);
-return queue ? BindingTarget{queue->destination, &queue->incoming} : BindingTarget{};
-}
-Exchange* exchange = edit_exchange(binding.vhost, binding.destination);
-return exchange ? BindingTarget{exchange->destination, &exchange->incoming} : BindingTarget{};
+  if (binding.destination_kind == DestinationKind::kQueue) {
+    CatalogQueue* queue = edit_queue(binding.vhost, binding.destination);
+    return queue ? BindingTarget{queue->destination, &queue->incoming} : BindingTarget{};
+  }
+  Exchange* exchange = edit_exchange(binding.vhost, binding.destination);
+  return exchange ? BindingTarget{exchange->destination, &exchange->incoming} : BindingTarget{};
 }
 
 void Catalog::put(const VhostPut& change) {
@@ -173,14 +174,16 @@ void Catalog::put(const VhostPut& change) {
 
 void Catalog::put(const VhostRemoved& change) {
   const Vhost* gone = find_vhost(change.name);
-if (!gone) return;
-for (const auto& [name, exchange] : gone->exchanges) destinations_.remove(exchange->destination);
-for (const auto& [name, queue] : gone->queues) destinations_.remove(queue->destination);
-if (gone->tracing) --traced_vhosts_;
-vhosts_.erase(change.name);
-for (const auto& [name, before] : TextMap<User>(users_)) {
-if (!before.permissions.contains(change.name) && !before.topic_permissions.contains(change.name)) continue;
-User& user = users_.edit(name);
+  if (!gone) return;
+  for (const auto& [name, exchange] : gone->exchanges) destinations_.remove(exchange->destination);
+  for (const auto& [name, queue] : gone->queues) destinations_.remove(queue->destination);
+  if (gone->tracing) --traced_vhosts_;
+  vhosts_.erase(change.name);
+  for (const auto& [name, before] : TextMap<User>(users_)) {
+    if (!before.permissions.contains(change.name) &&
+        !before.topic_permissions.contains(change.name))
+      continue;
+    User& user = users_.edit(name);
     user.permissions.erase(change.name);
     user.topic_permissions.erase(change.name);
   }
@@ -200,10 +203,10 @@ void Catalog::put(const PermissionRemoved& change) {
 
 void Catalog::put(const TopicPermissionRemoved& change) {
   User* user = users_.edit_known(change.user);
-if (!user) return;
-auto& in_vhost = user->topic_permissions.edit(change.vhost);
-in_vhost.erase(change.exchange);
-if (in_vhost.empty()) user->topic_permissions.erase(change.vhost);
+  if (!user) return;
+  auto& in_vhost = user->topic_permissions.edit(change.vhost);
+  in_vhost.erase(change.exchange);
+  if (in_vhost.empty()) user->topic_permissions.erase(change.vhost);
 }
 
 void Catalog::put(const PolicyPut& change) {
@@ -249,27 +252,27 @@ void Catalog::put(const GlobalParameterRemoved& change) {
 
 void Catalog::put(const PermissionPut& change) {
   User* user = users_.edit_known(change.record->user);
-if (!user) return;
+  if (!user) return;
   const PermissionRecord& record = *change.record;
-  user->permissions.edit(record.vhost) = {change.record, compile(record.configure), compile(record.write),
-                                compile(record.read)};
+  user->permissions.edit(record.vhost) = {change.record, compile(record.configure),
+                                          compile(record.write), compile(record.read)};
 }
 
 void Catalog::put(const TopicPermissionPut& change) {
   User* user = users_.edit_known(change.record->user);
-if (!user) return;
+  if (!user) return;
   const TopicPermissionRecord& record = *change.record;
   const TopicVariables variables{record.user, record.vhost, std::nullopt};
-  user->topic_permissions.edit(record.vhost).edit(record.exchange) = {change.record, TopicPattern(record.write, variables),
-                                        TopicPattern(record.read, variables)};
+  user->topic_permissions.edit(record.vhost).edit(record.exchange) = {
+      change.record, TopicPattern(record.write, variables), TopicPattern(record.read, variables)};
 }
 
 void Catalog::put(const ExchangePut& change) {
   Vhost* vhost = edit_vhost(change.record->vhost);
   if (!vhost) return;
   Exchange* exchange = edit_exchange(change.record->vhost, change.record->name);
-if (!exchange) {
-exchange = &vhost->exchanges.edit(change.record->name).edit();
+  if (!exchange) {
+    exchange = &vhost->exchanges.edit(change.record->name).edit();
     exchange->index = make_index(*change.record);
     exchange->purposes = purposes_of(*change.record);
     exchange->destination = destinations_.add({.exchange = exchange});
@@ -297,9 +300,9 @@ void Catalog::put(const QueuePut& change) {
   Vhost* vhost = edit_vhost(change.record->vhost);
   if (!vhost) return;
   CatalogQueue* queue = edit_queue(change.record->vhost, change.record->name);
-if (!queue) {
-queue = &vhost->queues.edit(change.record->name).edit();
-queue->destination = destinations_.add({.queue = queue});
+  if (!queue) {
+    queue = &vhost->queues.edit(change.record->name).edit();
+    queue->destination = destinations_.add({.queue = queue});
     if (purpose_of(change.record->name, true) == QueuePurpose::kState) ++vhost->hidden_queues;
   }
   queue->record = change.record;
@@ -332,26 +335,26 @@ void Catalog::put(const QueueRemoved& change) {
   unbind_all(BindingSet(queue->incoming));
   destinations_.remove(queue->destination);
   Vhost* vhost = edit_vhost(change.vhost);
-if (purpose_of(change.name, true) == QueuePurpose::kState) --vhost->hidden_queues;
+  if (purpose_of(change.name, true) == QueuePurpose::kState) --vhost->hidden_queues;
   vhost->queues.erase(change.name);
 }
 
 void Catalog::put(const BindingPut& change) {
   const BindingRecord& binding = *change.record;
-Exchange* source = edit_exchange(binding.vhost, binding.source);
-if (!source || !source->index) return;
-BindingTarget target = edit_target(binding);
-if (!target.incoming) return;
-Outgoing& outgoing = source->outgoing.edit(&binding);
-if (outgoing.binding) return;
-const BindingNumber number = ++last_binding_;
-outgoing = {change.record, number};
+  Exchange* source = edit_exchange(binding.vhost, binding.source);
+  if (!source || !source->index) return;
+  BindingTarget target = edit_target(binding);
+  if (!target.incoming) return;
+  Outgoing& outgoing = source->outgoing.edit(&binding);
+  if (outgoing.binding) return;
+  const BindingNumber number = ++last_binding_;
+  outgoing = {change.record, number};
   target.incoming->insert(change.record);
   source->index->add_numbered(binding.routing_key, binding.arguments, target.index, number);
 }
 
 void Catalog::put(const BindingRemoved& change) {
-  unbind( *change.record);
+  unbind(*change.record);
 }
 
 void Catalog::put(const TracingPut& change) {
@@ -363,19 +366,18 @@ void Catalog::put(const TracingPut& change) {
 
 // `binding` is equal to the one that goes, not always the same object.
 void Catalog::unbind(const BindingRecord& binding) {
-const Outgoing* found = find_binding(binding);
-if (!found) return;
-const auto [known, number] = *found;
-Exchange* source = edit_exchange(binding.vhost, binding.source);
-BindingTarget target = edit_target(binding);
+  const Outgoing* found = find_binding(binding);
+  if (!found) return;
+  const auto [known, number] = *found;
+  Exchange* source = edit_exchange(binding.vhost, binding.source);
+  BindingTarget target = edit_target(binding);
   source->index->remove_numbered(binding.routing_key, binding.arguments, target.index, number);
   target.incoming->erase(known);
   source->outgoing.erase(known.get());
 }
 
-void Catalog::unbind_all( const BindingSet& bindings) {
+void Catalog::unbind_all(const BindingSet& bindings) {
   for (const BindingPtr& binding : bindings) unbind(*binding);
 }
-
 
 }  // namespace coney

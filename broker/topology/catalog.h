@@ -1,8 +1,9 @@
 #pragma once
 // A version of what exists: vhosts, users, permissions, exchanges, queues, bindings, policies and
-// parameters, with the index of bindings that routes messages. A copy takes constant time and shares
-// all objects, and apply() copies only the paths to the objects that it changes. The topology thread
-// makes the versions, and each other thread reads its own copy of one without a lock.
+// parameters, with the index of bindings that routes messages. A copy takes constant time and
+// shares all objects, and apply() copies only the paths to the objects that it changes. The
+// topology thread makes the versions, and each other thread reads its own copy of one without a
+// lock.
 //
 // A returned pointer belongs to its version, and may be kept while version() stays the same. After
 // apply() it may show the earlier state, and is valid only while a copy of that version exists.
@@ -21,20 +22,18 @@
 #include <vector>
 
 #include "broker/base/ids.h"
+#include "broker/base/shared/shared_map.h"
+#include "broker/base/shared/shared_vector.h"
 #include "broker/model/auth/permission_pattern.h"
 #include "broker/model/auth/topic_pattern.h"
 #include "broker/model/exchange/binding_index.h"
 #include "broker/model/policy/policy_list.h"
 #include "broker/topology/change.h"
-#include "broker/base/shared/shared_map.h"
-#include "broker/base/shared/shared_vector.h"
 
 namespace coney {
 
-
 using BindingPtr = std::shared_ptr<const BindingRecord>;
 using BindingSet = SharedSet<BindingPtr>;
-
 
 // What makes a binding of an exchange the same: destination, routing key and arguments.
 std::string binding_identity(const BindingRecord& binding);
@@ -56,20 +55,20 @@ struct SameBinding {
 
 // An index that is copied with its exchange.
 struct OwnIndex : std::unique_ptr<BindingIndex> {
-OwnIndex() = default;
-OwnIndex(const OwnIndex& other) : unique_ptr(other ? other->copy() : nullptr) {}
-using unique_ptr::operator=;
+  OwnIndex() = default;
+  OwnIndex(const OwnIndex& other) : unique_ptr(other ? other->copy() : nullptr) {}
+  using unique_ptr::operator=;
 };
 
 struct Exchange {
   std::shared_ptr<const ExchangeRecord> record;
-  DestinationIndex destination = 0;     // as the destination of exchange-to-exchange bindings
-  OwnIndex index;  // null for the default exchange, which needs none
+  DestinationIndex destination = 0;  // as the destination of exchange-to-exchange bindings
+  OwnIndex index;                    // null for the default exchange, which needs none
   // Each key is the record that its value owns.
   SharedMap<const BindingRecord*, Outgoing, SameBinding, SameBinding> outgoing;
   BindingSet incoming;
-  std::string alternate;                       // of its arguments and policies; empty: none
-  std::vector<QueuePurpose> purposes;          // of the queues that it has
+  std::string alternate;               // of its arguments and policies; empty: none
+  std::vector<QueuePurpose> purposes;  // of the queues that it has
   bool has_queue_for(QueuePurpose purpose) const {
     return std::ranges::count(purposes, purpose) != 0;
   }
@@ -95,12 +94,12 @@ using ParameterKey = std::pair<std::string, std::string>;  // component, name
 
 struct Vhost {
   std::shared_ptr<const VhostRecord> record;
-  bool tracing = false;                         // the firehose is on
+  bool tracing = false;                 // the firehose is on
   TextMap<Shared<Exchange>> exchanges;  // with the default exchange under ""
   TextMap<Shared<CatalogQueue>> queues;
   Shared<VhostPolicies> policies = Shared<VhostPolicies>::make();
-using Parameters = std::map<ParameterKey, std::shared_ptr<const ParameterRecord>>;
-Shared<Parameters> parameters = Shared<Parameters>::make();
+  using Parameters = std::map<ParameterKey, std::shared_ptr<const ParameterRecord>>;
+  Shared<Parameters> parameters = Shared<Parameters>::make();
   // Queues with QueuePurpose::kState count for no limit, because no user has asked for them.
   std::size_t hidden_queues = 0;
 
@@ -133,16 +132,16 @@ struct TopicUser {
 
 struct User {
   std::shared_ptr<const UserRecord> record;
-  TextMap<Permissions> permissions;                     // by vhost
+  TextMap<Permissions> permissions;                      // by vhost
   TextMap<TextMap<TopicPermissions>> topic_permissions;  // by vhost, then exchange
 };
 
 class Catalog {
  public:
   Catalog();
-Catalog(const Catalog& other);
-Catalog& operator=(const Catalog& other);
-~Catalog();
+  Catalog(const Catalog& other);
+  Catalog& operator=(const Catalog& other);
+  ~Catalog();
 
   void apply(const Change& change);
   std::uint64_t version() const { return version_; }
@@ -193,7 +192,6 @@ Catalog& operator=(const Catalog& other);
   const SharedSlots<Destination>& destinations() const { return destinations_; }
 
  private:
-
   void put(const VhostPut& change);
   void put(const VhostRemoved& change);
   void put(const UserPut& change);
@@ -222,33 +220,34 @@ Catalog& operator=(const Catalog& other);
   void put(const TracingPut& change);
 
   // These return null if there is no such object.
-Vhost* edit_vhost(std::string_view name);
-Exchange* edit_exchange(std::string_view vhost, std::string_view name);
-CatalogQueue* edit_queue(std::string_view vhost, std::string_view name);
-// Where a binding leads, as the index and the destination know it.
-struct BindingTarget {
-DestinationIndex index = 0;
-BindingSet* incoming = nullptr;  // null: there is no such destination
-};
-BindingTarget edit_target(const BindingRecord& binding);
-const TopicPermissions* topic_permissions(std::string_view user, std::string_view vhost, std::string_view exchange) const;
-  void unbind( const BindingRecord& binding);
-  void unbind_all( const BindingSet& bindings);
+  Vhost* edit_vhost(std::string_view name);
+  Exchange* edit_exchange(std::string_view vhost, std::string_view name);
+  CatalogQueue* edit_queue(std::string_view vhost, std::string_view name);
+  // Where a binding leads, as the index and the destination know it.
+  struct BindingTarget {
+    DestinationIndex index = 0;
+    BindingSet* incoming = nullptr;  // null: there is no such destination
+  };
+  BindingTarget edit_target(const BindingRecord& binding);
+  const TopicPermissions* topic_permissions(std::string_view user, std::string_view vhost,
+                                            std::string_view exchange) const;
+  void unbind(const BindingRecord& binding);
+  void unbind_all(const BindingSet& bindings);
 
   TextMap<Shared<Vhost>> vhosts_;
   TextMap<User> users_;
   Shared<GlobalParameters> global_parameters_ = Shared<GlobalParameters>::make();
-Shared<Nodes> nodes_ = Shared<Nodes>::make();
-SharedSlots<Destination> destinations_;
+  Shared<Nodes> nodes_ = Shared<Nodes>::make();
+  SharedSlots<Destination> destinations_;
   BindingNumber last_binding_ = 0;
   std::uint64_t version_ = 1;
   std::size_t traced_vhosts_ = 0;
-  };
+};
 
 // The changes of one commit, and the version that they have led to.
 struct CatalogUpdate {
-Changes changes;
-Catalog catalog;
+  Changes changes;
+  Catalog catalog;
 };
 using CatalogUpdatePtr = std::shared_ptr<const CatalogUpdate>;
 

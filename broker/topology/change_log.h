@@ -76,11 +76,11 @@ class ChangeLog {
   virtual bool leads() const { return false; }
 
   // The log has grown, and wants to drop the entries that next() and commit() have returned.
-virtual bool wants_compaction() const { return false; }
-// REQUIRES: wants_compaction(), and the database has the changes of these entries.
-virtual void compact() {}
+  virtual bool wants_compaction() const { return false; }
+  // REQUIRES: wants_compaction(), and the database has the changes of these entries.
+  virtual void compact() {}
 
-// Does the work that needs a catalog without uncommitted changes.
+  // Does the work that needs a catalog without uncommitted changes.
   virtual void work() {}
   // When poll(), work() or is_everywhere() is due next. Topology::wake() makes them due sooner.
   virtual std::optional<Time> next_call() const { return std::nullopt; }

@@ -1,12 +1,12 @@
 #include "broker/topology/change_store.h"
 
 #include <algorithm>
+#include <cassert>
 #include <utility>
 
 #include "broker/base/slot_fields.h"
 #include "broker/topology/overloaded.h"
 #include "broker/topology/predeclared_exchanges.h"
-#include <cassert>
 
 namespace coney {
 namespace {
@@ -63,58 +63,61 @@ void ChangeStore::write(Write&& write) {
 }
 
 std::optional<StorageError> ChangeStore::commit(std::uint64_t entry) {
-if (entry != 0 && deferred_.size() > committed_) {
-committed_ = deferred_.size();
-deferred_entry_ = entry;
-return std::nullopt;
-}
-if (entry != 0 || deferred_.size() > committed_) stop_deferring();
-return end_transaction(entry);
+  if (entry != 0 && deferred_.size() > committed_) {
+    committed_ = deferred_.size();
+    deferred_entry_ = entry;
+    return std::nullopt;
+  }
+  if (entry != 0 || deferred_.size() > committed_) stop_deferring();
+  return end_transaction(entry);
 }
 
 bool ChangeStore::may_defer(const Change& change) const {
-constexpr std::size_t kMostChanges = 256, kMostArgumentBytes = 1024;
-if (!keeps_all_ || open_ || failed_ || deferred_.size() >= kMostChanges) return false;
-const auto is_small = [](const auto& record) {
-std::string bytes;
-amqp::encode_table(bytes, record.arguments);
-return bytes.size() <= kMostArgumentBytes;
-};
-const auto is_temporary = [](const auto& queue) {
-return (!queue.record->durable || queue.record->exclusive) && queue.members.empty();
-};
-const auto names_temporary = [&](const std::string& vhost, const std::string& name) {
-const CatalogQueue* queue = catalog_.find_vhost(vhost)->find_queue(name);
-return queue && is_temporary(*queue);
-};
-const auto binds_temporary = [&](const BindingRecord& binding) {
-return binding.destination_kind == DestinationKind::kQueue && is_small(binding) && names_temporary(binding.vhost, binding.destination);
-};
-return std::visit(Overloaded{
-[&](const QueuePut& put) { return is_temporary(put) && is_small(*put.record); },
-[&](const QueueRemoved& gone) { return names_temporary(gone.vhost, gone.name); },
-[&](const BindingPut& put) { return binds_temporary(*put.record); },
-[&](const BindingRemoved& gone) { return binds_temporary(*gone.record); },
-[](const auto&) { return false; },
-}, change);
+  constexpr std::size_t kMostChanges = 256, kMostArgumentBytes = 1024;
+  if (!keeps_all_ || open_ || failed_ || deferred_.size() >= kMostChanges) return false;
+  const auto is_small = [](const auto& record) {
+    std::string bytes;
+    amqp::encode_table(bytes, record.arguments);
+    return bytes.size() <= kMostArgumentBytes;
+  };
+  const auto is_temporary = [](const auto& queue) {
+    return (!queue.record->durable || queue.record->exclusive) && queue.members.empty();
+  };
+  const auto names_temporary = [&](const std::string& vhost, const std::string& name) {
+    const CatalogQueue* queue = catalog_.find_vhost(vhost)->find_queue(name);
+    return queue && is_temporary(*queue);
+  };
+  const auto binds_temporary = [&](const BindingRecord& binding) {
+    return binding.destination_kind == DestinationKind::kQueue && is_small(binding) &&
+           names_temporary(binding.vhost, binding.destination);
+  };
+  return std::visit(
+      Overloaded{
+          [&](const QueuePut& put) { return is_temporary(put) && is_small(*put.record); },
+          [&](const QueueRemoved& gone) { return names_temporary(gone.vhost, gone.name); },
+          [&](const BindingPut& put) { return binds_temporary(*put.record); },
+          [&](const BindingRemoved& gone) { return binds_temporary(*gone.record); },
+          [](const auto&) { return false; },
+      },
+      change);
 }
 
 std::optional<StorageError> ChangeStore::store_deferred() {
-if (!has_deferred()) return std::nullopt;
-assert(!open_);
-const auto end = deferred_.begin() + static_cast<std::ptrdiff_t>(committed_);
-std::for_each(deferred_.begin(), end, [this](const Change& change) { write_change(change); });
-if (auto failed = end_transaction(deferred_entry_)) return failed;
-deferred_.erase(deferred_.begin(), end);
-committed_ = 0;
-return std::nullopt;
+  if (!has_deferred()) return std::nullopt;
+  assert(!open_);
+  const auto end = deferred_.begin() + static_cast<std::ptrdiff_t>(committed_);
+  std::for_each(deferred_.begin(), end, [this](const Change& change) { write_change(change); });
+  if (auto failed = end_transaction(deferred_entry_)) return failed;
+  deferred_.erase(deferred_.begin(), end);
+  committed_ = 0;
+  return std::nullopt;
 }
 
 // The earlier commits get their own transaction, because the current one may be rolled back.
 void ChangeStore::stop_deferring() {
-if (!failed_) failed_ = store_deferred();
-for (std::size_t n = committed_; n != deferred_.size(); ++n) write_change(deferred_[n]);
-deferred_.resize(committed_);
+  if (!failed_) failed_ = store_deferred();
+  for (std::size_t n = committed_; n != deferred_.size(); ++n) write_change(deferred_[n]);
+  deferred_.resize(committed_);
 }
 
 std::optional<StorageError> ChangeStore::end_transaction(std::uint64_t entry) {
@@ -133,7 +136,7 @@ void ChangeStore::rollback() {
   if (open_) store_->rollback();
   open_ = false;
   failed_.reset();
-deferred_.resize(committed_);
+  deferred_.resize(committed_);
 }
 
 bool ChangeStore::is_stored(const ExchangeRecord& exchange) const {
@@ -159,13 +162,13 @@ bool ChangeStore::is_stored(const BindingRecord& binding) const {
 
 void ChangeStore::put(const Change& change) {
   if (!store_) return;
-if (may_defer(change)) return deferred_.push_back(change);
-stop_deferring();
-write_change(change);
+  if (may_defer(change)) return deferred_.push_back(change);
+  stop_deferring();
+  write_change(change);
 }
 
 void ChangeStore::write_change(const Change& change) {
-auto put = [&](const auto& record) {
+  auto put = [&](const auto& record) {
     write([&](DefinitionStore& store) { return store.put(record); });
   };
   std::visit(
@@ -227,7 +230,9 @@ auto put = [&](const auto& record) {
             });
           },
           [&](const QueueRemoved& one) {
-            if (!keeps_all_ && !is_stored(*catalog_.find_vhost(one.vhost)->find_queue(one.name)->record)) return;
+            if (!keeps_all_ &&
+                !is_stored(*catalog_.find_vhost(one.vhost)->find_queue(one.name)->record))
+              return;
             write([&](DefinitionStore& store) { return store.remove_queue(one.vhost, one.name); });
           },
           [&](const BindingPut& one) {

@@ -36,19 +36,19 @@ class ChangeStore {
   // `entry`: the index of these changes in the cluster's log; 0: they are in none.
   std::optional<StorageError> commit(std::uint64_t entry = 0);
   void rollback();
-bool has_deferred() const { return committed_ != 0; }
-// REQUIRES: nothing but deferred changes was put since the last commit.
-std::optional<StorageError> store_deferred();
+  bool has_deferred() const { return committed_ != 0; }
+  // REQUIRES: nothing but deferred changes was put since the last commit.
+  std::optional<StorageError> store_deferred();
 
  private:
   bool is_stored(const ExchangeRecord& exchange) const;
   bool is_stored(const QueueRecord& queue) const;
   bool is_stored(const BindingRecord& binding) const;
   bool may_defer(const Change& change) const;
-void stop_deferring();
-void write_change(const Change& change);
-std::optional<StorageError> end_transaction(std::uint64_t entry);
-template <typename Write>
+  void stop_deferring();
+  void write_change(const Change& change);
+  std::optional<StorageError> end_transaction(std::uint64_t entry);
+  template <typename Write>
   void write(Write&& write);
 
   const std::unique_ptr<DefinitionStore> store_;
@@ -56,9 +56,9 @@ template <typename Write>
   bool keeps_all_ = false;
   bool open_ = false;  // a transaction
   std::optional<StorageError> failed_;
-Changes deferred_;
-std::size_t committed_ = 0;  // So many of them belong to the entries up to deferred_entry_.
-std::uint64_t deferred_entry_ = 0;
+  Changes deferred_;
+  std::size_t committed_ = 0;  // So many of them belong to the entries up to deferred_entry_.
+  std::uint64_t deferred_entry_ = 0;
 };
 
 }  // namespace coney

@@ -135,7 +135,7 @@ TopologyAnswer Execution::operator()(const DeclareQueue& command) {
   if (const CatalogQueue* left = vhost->find_queue(record.name);
       left && !outlives_node(*left) && state_.node_states().of(left->home) >= NodeState::kAway) {
     remove_queue(*vhost, *left, deletion_reason::kNodeAway);
-vhost = catalog_.find_vhost(record.vhost);
+    vhost = catalog_.find_vhost(record.vhost);
   }
   if (const CatalogQueue* existing = vhost->find_queue(record.name)) {
     const bool same_owner = existing->owner == command.owner;
@@ -268,7 +268,8 @@ void Execution::mend_sessions(const std::function<bool(const CatalogQueue&)>& is
     if (!begins_anew) continue;
     state_.apply(QueuePut{record, state_.slots().allocate(), {}});
     for (const BindingPtr& binding : bindings) {
-      if (catalog_.find_vhost(record->vhost)->find_exchange(binding->source)) state_.apply(BindingPut{binding});
+      if (catalog_.find_vhost(record->vhost)->find_exchange(binding->source))
+        state_.apply(BindingPut{binding});
     }
   }
 }
@@ -438,7 +439,8 @@ void Execution::remove_queue(const Vhost& vhost, const CatalogQueue& queue, std:
 
 void Execution::remove_unused(const Vhost& vhost, std::vector<std::string> candidates) {
   while (!candidates.empty()) {
-    const Exchange* exchange = catalog_.find_vhost(vhost.record->name)->find_exchange(candidates.back());
+    const Exchange* exchange =
+        catalog_.find_vhost(vhost.record->name)->find_exchange(candidates.back());
     candidates.pop_back();
     if (!exchange || !exchange->record->auto_delete || !exchange->outgoing.empty()) continue;
     for (std::string& source : sources_of(exchange->incoming)) {

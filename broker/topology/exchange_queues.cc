@@ -44,7 +44,7 @@ void provide(TopologyState& state, const ConcernedExchange& concerned) {
     const CatalogQueue* old = vhost->find_queue(purpose, concerned.name);
     if (old && concerned.is_another && purpose != QueuePurpose::kDelay)
       state.apply(QueueRemoved{concerned.vhost, name, old->id});
-vhost = state.catalog().find_vhost(concerned.vhost);
+    vhost = state.catalog().find_vhost(concerned.vhost);
     if (exchange && exchange->has_queue_for(purpose) && !vhost->find_queue(name)) {
       if (purpose == QueuePurpose::kDeduplication &&
           asks_for_cache_on_disk(exchange->record->arguments)) {

@@ -1,9 +1,10 @@
 // route() runs for every message, so it allocates only until its vectors have grown.
 
+#include "broker/topology/routing_catalog.h"
+
 #include "broker/model/arguments/queue_traits.h"
 #include "broker/model/message/message_draft.h"
 #include "broker/model/message/waiting_message.h"
-#include "broker/topology/routing_catalog.h"
 #include "broker/model/stats/counters.h"
 
 namespace coney {
@@ -18,19 +19,19 @@ bool is_meant_for(const QueueSettings& queue, std::string_view headers) {
 }  // namespace
 
 std::shared_ptr<ExchangeCounters> RoutingCatalog::counters_of(const Exchange& exchange) {
-std::shared_ptr<ExchangeCounters>& counters = counters_[exchange.destination];
-if (!counters || counters->record != exchange.record)
-counters = std::make_shared<ExchangeCounters>(ExchangeCounters{exchange.record});
-return counters;
+  std::shared_ptr<ExchangeCounters>& counters = counters_[exchange.destination];
+  if (!counters || counters->record != exchange.record)
+    counters = std::make_shared<ExchangeCounters>(ExchangeCounters{exchange.record});
+  return counters;
 }
 
-bool RoutingCatalog::route(const Vhost& vhost, const Exchange& exchange, const RoutedMessage& message,
-                    std::vector<QueueId>& out) {
+bool RoutingCatalog::route(const Vhost& vhost, const Exchange& exchange,
+                           const RoutedMessage& message, std::vector<QueueId>& out) {
   out.clear();
   routed_.clear();
   missed_.clear();
   for (const std::uint32_t word : visited_words_) visited_[word] = 0;
-visited_words_.clear();
+  visited_words_.clear();
   if (exchange.is_default()) {
     route_by_name(vhost, message.keys, out);
     return true;
@@ -53,28 +54,30 @@ bool RoutingCatalog::has_missed_owed_queue() const {
 }
 
 bool RoutingCatalog::visit(DestinationIndex destination) {
-  if (destination / 64 >= visited_.size()) [[unlikely]] visited_.resize(destinations().end() / 64 + 1);
-std::uint64_t& word = visited_[destination / 64];
-const std::uint64_t bit = std::uint64_t{1} << (destination % 64);
-if ((word & bit) != 0) return false;
-if (word == 0) visited_words_.push_back(destination / 64);
-word |= bit;
+  if (destination / 64 >= visited_.size()) [[unlikely]]
+    visited_.resize(destinations().end() / 64 + 1);
+  std::uint64_t& word = visited_[destination / 64];
+  const std::uint64_t bit = std::uint64_t{1} << (destination % 64);
+  if ((word & bit) != 0) return false;
+  if (word == 0) visited_words_.push_back(destination / 64);
+  word |= bit;
   return true;
 }
 
 void RoutingCatalog::route_by_name(const Vhost& vhost, std::span<const std::string_view> keys,
-                            std::vector<QueueId>& out) {
+                                   std::vector<QueueId>& out) {
   for (std::string_view key : keys) {
     const CatalogQueue* queue = vhost.find_queue(key);
-    if (!queue || queue->is_of_exchange() || (keys.size() != 1 && !visit(queue->destination))) continue;
+    if (!queue || queue->is_of_exchange() || (keys.size() != 1 && !visit(queue->destination)))
+      continue;
     (queue->id.valid() ? routed_ : missed_).push_back(queue);
     if (queue->id.valid()) out.push_back(queue->id);
   }
 }
 
 // Queues go to `out`, exchanges to to_visit_.
-bool RoutingCatalog::route_one(const Vhost& vhost, const Exchange& exchange, const RoutedMessage& message,
-                        std::vector<QueueId>& out) {
+bool RoutingCatalog::route_one(const Vhost& vhost, const Exchange& exchange,
+                               const RoutedMessage& message, std::vector<QueueId>& out) {
   matches_.clear();
   if (exchange.index) exchange.index->route(message, matches_);
   if (!message.path.empty() && exchange.index) [[unlikely]]
@@ -117,7 +120,7 @@ void RoutingCatalog::add_path_matches(const BindingIndex& index, std::string_vie
 
 // True: one of them has the message, and will pass it on.
 bool RoutingCatalog::route_to_own_queues(const Vhost& vhost, const Exchange& exchange,
-                                  const RoutedMessage& message, std::vector<QueueId>& out) {
+                                         const RoutedMessage& message, std::vector<QueueId>& out) {
   const bool is_unroutable = matches_.empty() && exchange.alternate.empty() &&
                              exchange.purposes.back() == QueuePurpose::kDeduplication;
   if (is_unroutable) return false;

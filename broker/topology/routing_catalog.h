@@ -5,6 +5,7 @@
 #include <span>
 #include <unordered_map>
 #include <vector>
+
 #include "broker/topology/catalog.h"
 
 namespace coney {
@@ -46,7 +47,6 @@ class RoutingCatalog : public Catalog {
   void add_path_matches(const BindingIndex& index, std::string_view path);
   bool route_to_own_queues(const Vhost& vhost, const Exchange& exchange,
                            const RoutedMessage& message, std::vector<QueueId>& out);
-
 
   std::vector<const CatalogQueue*> routed_, missed_;
   std::vector<DestinationIndex> matches_;  // Of one exchange.

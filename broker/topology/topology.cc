@@ -231,12 +231,12 @@ void Topology::Thread::await_transaction() {
 }
 
 void Topology::Thread::run() {
-name_this_thread("topology");
+  name_this_thread("topology");
   do {
     while (step()) {
     }
   } while (wait());
-if (const auto failed = state_.store_deferred()) not_stored(*failed);
+  if (const auto failed = state_.store_deferred()) not_stored(*failed);
 }
 
 // One transaction is open at a time, and its answers leave before the next one begins. Returns
@@ -247,7 +247,7 @@ bool Topology::Thread::step() {
   if (batch_ && log_->is_everywhere()) send_answers();
   log_->work();
   const bool is_current = apply_news();
-if (log_->wants_compaction() && !state_.store_deferred()) log_->compact();
+  if (log_->wants_compaction() && !state_.store_deferred()) log_->compact();
   // A client that gets an answer may go on with another node.
   if (batch_ && is_current && !log_->is_everywhere()) return false;
   if (batch_) send_answers();

@@ -1,7 +1,8 @@
 #pragma once
 // The one door for changes to what exists. Commands of all connections run on one thread, in one
 // order: validate against its own catalog -> commit to the log of changes and to the definitions
-// database (one transaction for all commands that are waiting) -> hand the new version to the shards
+// database (one transaction for all commands that are waiting) -> hand the new version to the
+// shards
 // -> answer. Where another node was quicker, its changes are applied and the commands executed
 // again.
 //

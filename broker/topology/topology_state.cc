@@ -34,8 +34,10 @@ void TopologyState::apply(Change change) {
   }
   audit_.describe(change);
   if (!undo_) undo_ = Undo{catalog_, exclusive_};
-if (const auto* put = std::get_if<QueuePut>(&change)) note_slot(put->record->vhost, put->record->name, put->id);
-if (const auto* put = std::get_if<QueueMembersPut>(&change)) note_slot(put->vhost, put->name, put->id);
+  if (const auto* put = std::get_if<QueuePut>(&change))
+    note_slot(put->record->vhost, put->record->name, put->id);
+  if (const auto* put = std::get_if<QueueMembersPut>(&change))
+    note_slot(put->vhost, put->name, put->id);
   store_.put(change);
   if (const auto* queue = std::get_if<QueueRemoved>(&change)) retire(queue->id);
   if (const auto* vhost = std::get_if<VhostRemoved>(&change)) forget_vhost(*vhost);
@@ -119,8 +121,8 @@ void TopologyState::fill_in(Change& change) {
   auto* exchange = std::get_if<ExchangePut>(&change);
   const Vhost* vhost = exchange ? catalog_.find_vhost(exchange->record->vhost) : nullptr;
   if (!vhost || exchange->alternate) return;
-  exchange->alternate = effective_alternate(*exchange->record,
-                                            vhost->policies->match_exchange(exchange->record->name));
+  exchange->alternate = effective_alternate(
+      *exchange->record, vhost->policies->match_exchange(exchange->record->name));
 }
 
 // Of a queue that this node declares, or had before it was in a cluster.
@@ -273,16 +275,16 @@ void TopologyState::apply_policies(const Vhost& vhost, std::span<const CompiledP
 std::vector<std::pair<std::string, std::string>> TopologyState::queues_of(
     ConnectionId owner) const {
   std::vector<std::pair<std::string, std::string>> names;
-if (const auto* owned = exclusive_.find(owner)) {
-for (const auto& [id, record] : *owned) names.emplace_back(record->vhost, record->name);
-}
-std::ranges::sort(names);
-return names;
+  if (const auto* owned = exclusive_.find(owner)) {
+    for (const auto& [id, record] : *owned) names.emplace_back(record->vhost, record->name);
+  }
+  std::ranges::sort(names);
+  return names;
 }
 
 void TopologyState::disown(const CatalogQueue& queue) {
-auto* owned = exclusive_.edit_known(queue.owner);
-if (owned && owned->erase(queue.stored_id) && owned->empty()) exclusive_.erase(queue.owner);
+  auto* owned = exclusive_.edit_known(queue.owner);
+  if (owned && owned->erase(queue.stored_id) && owned->empty()) exclusive_.erase(queue.owner);
 }
 
 // Its queues, which go without a change of their own.
@@ -294,17 +296,17 @@ void TopologyState::forget_vhost(const VhostRemoved& removed) {
 }
 
 void TopologyState::note_slot(const std::string& vhost, const std::string& name, QueueId id) {
-const Vhost* in = catalog_.find_vhost(vhost);
-const CatalogQueue* known = in ? in->find_queue(name) : nullptr;
-if (!known || known->id != id) undo_->new_slots.push_back(id);
+  const Vhost* in = catalog_.find_vhost(vhost);
+  const CatalogQueue* known = in ? in->find_queue(name) : nullptr;
+  if (!known || known->id != id) undo_->new_slots.push_back(id);
 }
 
 void TopologyState::undo_all() {
-if (!undo_) return;
-for (; !undo_->new_slots.empty(); undo_->new_slots.pop_back()) release(undo_->new_slots.back());
-catalog_ = undo_->catalog;
-exclusive_ = undo_->exclusive;
-undo_.reset();
+  if (!undo_) return;
+  for (; !undo_->new_slots.empty(); undo_->new_slots.pop_back()) release(undo_->new_slots.back());
+  catalog_ = undo_->catalog;
+  exclusive_ = undo_->exclusive;
+  undo_.reset();
 }
 
 // Other nodes look after their own.

@@ -87,8 +87,8 @@ class TopologyState {
   // see ChangeStore::commit().
   std::optional<StorageError> commit(std::uint64_t entry = 0);
   // See ChangeStore. REQUIRES: nothing was applied since the last commit.
-std::optional<StorageError> store_deferred() { return store_.store_deferred(); }
-// Everything is again as it was after the last commit.
+  std::optional<StorageError> store_deferred() { return store_.store_deferred(); }
+  // Everything is again as it was after the last commit.
   void rollback();
 
   // Queues to come get ids above this one.
@@ -105,19 +105,23 @@ std::optional<StorageError> store_deferred() { return store_.store_deferred(); }
 
  private:
   struct OwnerHash {
-std::size_t operator()(ConnectionId id) const { return std::size_t{id.slot} << 16 | static_cast<std::size_t>(id.shard); }
-};
-using ExclusiveQueues = SharedMap<ConnectionId, SharedMap<StoredQueueId, std::shared_ptr<const QueueRecord>>, OwnerHash>;
-// What a rollback returns to, and the slots that it releases.
-struct Undo {
-Catalog catalog;
-ExclusiveQueues exclusive;
-std::vector<QueueId> new_slots{};
-};
+    std::size_t operator()(ConnectionId id) const {
+      return std::size_t{id.slot} << 16 | static_cast<std::size_t>(id.shard);
+    }
+  };
+  using ExclusiveQueues =
+      SharedMap<ConnectionId, SharedMap<StoredQueueId, std::shared_ptr<const QueueRecord>>,
+                OwnerHash>;
+  // What a rollback returns to, and the slots that it releases.
+  struct Undo {
+    Catalog catalog;
+    ExclusiveQueues exclusive;
+    std::vector<QueueId> new_slots{};
+  };
 
-void note_slot(const std::string& vhost, const std::string& name, QueueId id);
-void disown(const CatalogQueue& queue);
-QueueSettingsPtr settings_of(const QueueRecord& queue);
+  void note_slot(const std::string& vhost, const std::string& name, QueueId id);
+  void disown(const CatalogQueue& queue);
+  QueueSettingsPtr settings_of(const QueueRecord& queue);
   void fill_in(Change& change);
   void settle_down(QueuePut& queue);
   QueueId slot_for(const QueuePut& queue);

@@ -112,9 +112,8 @@ class Management final : public ServerExtension, private Services, private NodeL
   std::string_view name() const override { return "management"; }
 
   void apply(const CatalogUpdatePtr& update) override {
-    mailbox_->post_steps([this, update, done = std::size_t{0}]() mutable {
-      return take(*update, done);
-    });
+    mailbox_->post_steps(
+        [this, update, done = std::size_t{0}]() mutable { return take(*update, done); });
   }
 
   StatsReceiver* stats_receiver() override { return &stats_inbox_; }
@@ -460,11 +459,11 @@ void Management::watch_certificates() {
 
 // ---- what exists ----
 
-// A step: an import has hundreds of thousands of them. 
+// A step: an import has hundreds of thousands of them.
 // `done`: how many. False: all are.
 bool Management::take(const CatalogUpdate& update, std::size_t& done) {
-if (done == 0) directory_.apply(update);
-const Changes& changes = update.changes;
+  if (done == 0) directory_.apply(update);
+  const Changes& changes = update.changes;
   const auto step = std::span(changes).subspan(done).first(std::min(kStep, changes.size() - done));
   events_.publish(step);
   done += step.size();

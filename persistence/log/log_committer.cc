@@ -99,7 +99,7 @@ StorageResult<void> LogCommitter::close() {
 // --- the thread ----------------------------------------------------------------------------------
 
 void LogCommitter::run() {
-name_this_thread("log");
+  name_this_thread("log");
   while (true) {
     Work work;
     wait_for(work);

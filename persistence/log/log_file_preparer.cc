@@ -118,7 +118,7 @@ void LogFilePreparer::keep_files_until(std::chrono::steady_clock::time_point tim
 }
 
 void LogFilePreparer::run() {
-name_this_thread("log-files");
+  name_this_thread("log-files");
   std::unique_lock lock(mutex_);
   while (true) {
     if (has_to_record()) {

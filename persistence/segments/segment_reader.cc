@@ -40,7 +40,7 @@ void SegmentReader::read(ReadRequest request) {
 // The allocator keeps what other threads have freed until the thread that allocated it looks, so an
 // idle reader would keep a burst of chunks for good.
 void SegmentReader::run() {
-name_this_thread("reader");
+  name_this_thread("reader");
   std::vector<std::weak_ptr<const Chunk>> handed_out;
   const auto is_freed = [](const auto& chunk) { return chunk.expired(); };
   std::optional<std::chrono::steady_clock::time_point> look_at;

@@ -38,7 +38,7 @@ void SegmentWriter::write(WriteRequest request) {
 }
 
 void SegmentWriter::run() {
-name_this_thread(durable() ? "segments" : "spill");
+  name_this_thread(durable() ? "segments" : "spill");
   handle({});
   for (bool stopping = false; !stopping;) {
     auto taken = requests_->take(retry_at_);

@@ -16,8 +16,8 @@
 #include "broker/base/log/log_output.h"
 #include "broker/base/log/log_redirect.h"
 #include "broker/base/log/log_tail.h"
-#include "protocols/limits.h"
 #include "persistence/thread_name.h"
+#include "protocols/limits.h"
 
 namespace coney::log {
 namespace {
@@ -192,7 +192,8 @@ void write(Category category, Level level, fmt::string_view format, fmt::format_
 std::optional<std::string> start(const LogConfig& config) {
   auto log = std::make_unique<Log>();
   std::optional<std::string> wrong = open_sinks(config, *log);
-  log->thread = std::make_shared<spdlog::details::thread_pool>(kWaitingLines, 1, [] { name_this_thread("logger"); });
+  log->thread = std::make_shared<spdlog::details::thread_pool>(kWaitingLines, 1,
+                                                               [] { name_this_thread("logger"); });
   log->tail = std::make_shared<TailSink>(thresholds_of(config, std::nullopt));
   std::vector<spdlog::sink_ptr> sinks(log->sinks.begin(), log->sinks.end());
   sinks.push_back(log->tail);

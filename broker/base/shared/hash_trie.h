@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <iterator>
 #include <new>
+
 #include "broker/base/shared/shared.h"
 
 namespace coney {
@@ -142,7 +143,8 @@ class HashTrie {
  private:
   // The hashes of numbers and pointers are not mixed.
   static std::uint32_t path_of(std::uint64_t hash) {
-    return kIsLeaf | static_cast<std::uint32_t>(hash * 0x9E3779B97F4A7C15 >> (64 - kLevels * kBitsPerLevel));
+    return kIsLeaf |
+           static_cast<std::uint32_t>(hash * 0x9E3779B97F4A7C15 >> (64 - kLevels * kBitsPerLevel));
   }
   static std::uint32_t bit_of(std::uint32_t path, unsigned level) {
     assert(level < kLevels);

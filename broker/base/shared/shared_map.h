@@ -6,11 +6,13 @@
 #include <string>
 #include <string_view>
 #include <utility>
+
 #include "broker/base/shared/hash_trie.h"
 
 namespace coney {
 
-template <typename Key, typename Value, typename Hash = std::hash<Key>, typename Equal = std::equal_to<>>
+template <typename Key, typename Value, typename Hash = std::hash<Key>,
+          typename Equal = std::equal_to<>>
 class SharedMap : public HashTrie<std::pair<const Key, Value>> {
  public:
   // Returns null if the key is absent.

@@ -5,6 +5,7 @@
 #include <cassert>
 #include <cstddef>
 #include <vector>
+
 #include "broker/base/shared/shared.h"
 
 namespace coney {

@@ -1,7 +1,7 @@
 #include "broker/model/auth/topic_pattern.h"
 
-#include <utility>
 #include <unordered_map>
+#include <utility>
 
 namespace coney {
 namespace {
@@ -33,10 +33,10 @@ bool TopicPattern::matches(std::string_view routing_key,
 
 const TopicPattern::Compiled& TopicPattern::for_client(std::string_view client_id) const {
   thread_local std::unordered_map<std::string, Compiled> kept;
-const std::string expression = expand_topic_pattern(per_client_, {username_, vhost_, client_id});
-if (auto found = kept.find(expression); found != kept.end()) return found->second;
-if (kept.size() == kClientsKept) kept.clear();
-return kept.emplace(expression, compile(expression)).first->second;
+  const std::string expression = expand_topic_pattern(per_client_, {username_, vhost_, client_id});
+  if (auto found = kept.find(expression); found != kept.end()) return found->second;
+  if (kept.size() == kClientsKept) kept.clear();
+  return kept.emplace(expression, compile(expression)).first->second;
 }
 
 }  // namespace coney

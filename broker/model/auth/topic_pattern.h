@@ -16,7 +16,7 @@ class TopicPattern {
   static constexpr std::size_t kClientsKept = 1024;
 
   TopicPattern() = default;  // It matches nothing.
-// `known.client_id` is not looked at.
+                             // `known.client_id` is not looked at.
   TopicPattern(std::string_view expression, TopicVariables known);
 
   // Without a client id {client_id} stays in the expression as it is. What does not compile matches

@@ -4,12 +4,12 @@
 // call the const methods at once.
 
 #include <cstdint>
+#include <memory>
 #include <string_view>
 #include <vector>
 
 #include "amqp/table.h"
 #include "broker/model/exchange/routed_message.h"
-#include <memory>
 
 namespace coney {
 

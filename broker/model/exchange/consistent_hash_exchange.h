@@ -30,7 +30,9 @@ class ConsistentHashExchange final : public WeightedBindings {
   static std::unique_ptr<BindingIndex> make(const amqp::Table& exchange_arguments);
   explicit ConsistentHashExchange(const amqp::Table& exchange_arguments);
 
-  std::unique_ptr<BindingIndex> copy() const override { return std::make_unique<ConsistentHashExchange>(*this); }
+  std::unique_ptr<BindingIndex> copy() const override {
+    return std::make_unique<ConsistentHashExchange>(*this);
+  }
   void match(std::string_view routing_key, std::string_view headers,
              std::vector<DestinationIndex>& out) const override;
   void route(const RoutedMessage& message, std::vector<DestinationIndex>& out) const override;
@@ -41,7 +43,7 @@ class ConsistentHashExchange final : public WeightedBindings {
 
   std::uint64_t hash_key(const RoutedMessage& message) const;
   std::uint64_t weight_of(std::string_view routing_key) const override;
-bool counts_destinations_once() const override { return false; }
+  bool counts_destinations_once() const override { return false; }
 
   Source source_ = Source::kRoutingKey;
   std::string header_;

@@ -50,7 +50,7 @@ void DestinationSet::erase_member(std::size_t position) {
   positions.erase(members[position].destination);
   if (position + 1 < members.size()) {
     const Member last = members.back();
- members.edit(position) = last;
+    members.edit(position) = last;
     if (!positions.empty()) {
       positions.edit(last.destination) = static_cast<std::uint32_t>(position);
     }
@@ -68,11 +68,11 @@ std::size_t DestinationSet::find(DestinationIndex destination) const {
   const auto& members = many_->members;
   if (!many_->positions.empty()) {
     const std::uint32_t* found = many_->positions.find(destination);
-return found ? *found : members.size();
-}
-std::size_t position = 0;
-while (position != members.size() && members[position].destination != destination) ++position;
-return position;
+    return found ? *found : members.size();
+  }
+  std::size_t position = 0;
+  while (position != members.size() && members[position].destination != destination) ++position;
+  return position;
 }
 
 void DestinationSet::append_to(std::vector<DestinationIndex>& out) const {

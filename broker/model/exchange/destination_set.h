@@ -7,9 +7,9 @@
 #include <cstdint>
 #include <vector>
 
-#include "broker/model/exchange/binding_index.h"
 #include "broker/base/shared/shared_map.h"
 #include "broker/base/shared/shared_vector.h"
+#include "broker/model/exchange/binding_index.h"
 
 namespace coney {
 
@@ -46,7 +46,7 @@ class DestinationSet {
 
   DestinationIndex single_ = 0;
   std::uint32_t single_uses_ = 0;  // 0: nothing here, look at many_
-  Shared<Many> many_;     // set while there are two or more
+  Shared<Many> many_;              // set while there are two or more
 };
 
 }  // namespace coney

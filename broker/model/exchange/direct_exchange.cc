@@ -14,8 +14,8 @@ void DirectExchange::add(std::string_view routing_key, const amqp::Table&,
 void DirectExchange::remove(std::string_view routing_key, const amqp::Table&,
                             DestinationIndex destination) {
   DestinationSet& destinations = keys_.edit(routing_key);
-destinations.remove(destination);
-if (destinations.empty()) keys_.erase(routing_key);
+  destinations.remove(destination);
+  if (destinations.empty()) keys_.erase(routing_key);
 }
 
 void DirectExchange::match(std::string_view routing_key, std::string_view,

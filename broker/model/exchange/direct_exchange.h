@@ -4,9 +4,9 @@
 
 #include <memory>
 
+#include "broker/base/shared/shared_map.h"
 #include "broker/model/exchange/binding_index.h"
 #include "broker/model/exchange/destination_set.h"
-#include "broker/base/shared/shared_map.h"
 
 namespace coney {
 
@@ -14,7 +14,9 @@ class DirectExchange final : public BindingIndex {
  public:
   static std::unique_ptr<BindingIndex> make(const amqp::Table& exchange_arguments);
 
-  std::unique_ptr<BindingIndex> copy() const override { return std::make_unique<DirectExchange>(*this); }
+  std::unique_ptr<BindingIndex> copy() const override {
+    return std::make_unique<DirectExchange>(*this);
+  }
   void add(std::string_view routing_key, const amqp::Table& arguments,
            DestinationIndex destination) override;
   void remove(std::string_view routing_key, const amqp::Table& arguments,

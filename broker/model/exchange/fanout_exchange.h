@@ -12,7 +12,9 @@ class FanoutExchange : public BindingIndex {
  public:
   static std::unique_ptr<BindingIndex> make(const amqp::Table& exchange_arguments);
 
-  std::unique_ptr<BindingIndex> copy() const override { return std::make_unique<FanoutExchange>(*this); }
+  std::unique_ptr<BindingIndex> copy() const override {
+    return std::make_unique<FanoutExchange>(*this);
+  }
   void add(std::string_view routing_key, const amqp::Table& arguments,
            DestinationIndex destination) override;
   void remove(std::string_view routing_key, const amqp::Table& arguments,

@@ -18,7 +18,9 @@ class FederationExchange final : public FanoutExchange {
                     value_or_void(&arguments, "x-downstream-vhost")},
         max_hops_(*arguments.find("x-max-hops")->as_integer()) {}
 
-  std::unique_ptr<BindingIndex> copy() const override { return std::make_unique<FederationExchange>(*this); }
+  std::unique_ptr<BindingIndex> copy() const override {
+    return std::make_unique<FederationExchange>(*this);
+  }
   bool decided_by_keys() const override { return false; }
   void match(std::string_view key, std::string_view headers,
              std::vector<DestinationIndex>& out) const override {

@@ -88,20 +88,20 @@ std::optional<ArgumentFault> HeadersExchange::check_arguments(
 void HeadersExchange::add(std::string_view, const amqp::Table& arguments,
                           DestinationIndex destination) {
   const std::string key = encoded(arguments);
-const PatternId* found = by_arguments_.find(key);
-const PatternId id = found ? *found : by_arguments_.edit(key) = file(compile(arguments));
-patterns_.edit(id).edit().destinations.add(destination);
+  const PatternId* found = by_arguments_.find(key);
+  const PatternId id = found ? *found : by_arguments_.edit(key) = file(compile(arguments));
+  patterns_.edit(id).edit().destinations.add(destination);
 }
 
 void HeadersExchange::remove(std::string_view, const amqp::Table& arguments,
                              DestinationIndex destination) {
   const std::string key = encoded(arguments);
-const PatternId* found = by_arguments_.find(key);
-if (!found) return;
-patterns_.edit(*found).edit().destinations.remove(destination);
-if (!patterns_[*found]->destinations.empty()) return;
-take_out(*found);
-by_arguments_.erase(key);
+  const PatternId* found = by_arguments_.find(key);
+  if (!found) return;
+  patterns_.edit(*found).edit().destinations.remove(destination);
+  if (!patterns_[*found]->destinations.empty()) return;
+  take_out(*found);
+  by_arguments_.erase(key);
 }
 
 void HeadersExchange::match(std::string_view, std::string_view headers,
@@ -118,10 +118,10 @@ void HeadersExchange::match(std::string_view, std::string_view headers,
 void HeadersExchange::match_place(std::uint64_t place, const HeaderList& headers,
                                   std::vector<DestinationIndex>& out) const {
   const auto* found = by_place_.find(place);
-if (!found) return;
-for (PatternId id : *found) {
-const Pattern& pattern = *patterns_[id];
-if (matches(pattern, headers)) pattern.destinations.append_to(out);
+  if (!found) return;
+  for (PatternId id : *found) {
+    const Pattern& pattern = *patterns_[id];
+    if (matches(pattern, headers)) pattern.destinations.append_to(out);
   }
 }
 
@@ -168,7 +168,7 @@ HeadersExchange::Places HeadersExchange::choose_places(const Pattern& pattern) c
   if (places.empty()) return {kEverywhere};
   auto crowd = [&](std::uint64_t place) {
     const auto* found = by_place_.find(place);
-return found ? found->size() : 0;
+    return found ? found->size() : 0;
   };
   return {*std::ranges::min_element(places, {}, crowd)};
 }
@@ -176,18 +176,18 @@ return found ? found->size() : 0;
 HeadersExchange::PatternId HeadersExchange::file(Pattern pattern) {
   pattern.places = choose_places(pattern);
   const PatternId id = patterns_.add({});
-for (std::uint64_t place : pattern.places) by_place_.edit(place).insert(id);
-patterns_.edit(id).edit() = std::move(pattern);
+  for (std::uint64_t place : pattern.places) by_place_.edit(place).insert(id);
+  patterns_.edit(id).edit() = std::move(pattern);
   return id;
 }
 
 void HeadersExchange::take_out(PatternId id) {
   for (std::uint64_t place : patterns_[id]->places) {
-SharedSet<PatternId>& there = by_place_.edit(place);
-there.erase(id);
-if (there.empty()) by_place_.erase(place);
-}
-patterns_.remove(id);
+    SharedSet<PatternId>& there = by_place_.edit(place);
+    there.erase(id);
+    if (there.empty()) by_place_.erase(place);
+  }
+  patterns_.remove(id);
 }
 
 }  // namespace coney

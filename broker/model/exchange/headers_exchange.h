@@ -13,10 +13,10 @@
 #include <string>
 #include <vector>
 
+#include "broker/base/shared/shared_map.h"
 #include "broker/model/arguments/argument_fault.h"
 #include "broker/model/exchange/binding_index.h"
 #include "broker/model/exchange/destination_set.h"
-#include "broker/base/shared/shared_map.h"
 #include "broker/model/message/header_value.h"
 
 namespace coney {
@@ -27,7 +27,9 @@ class HeadersExchange final : public BindingIndex {
   // The fault of an x-match that is not one of the four words.
   static std::optional<ArgumentFault> check_arguments(const amqp::Table& binding_arguments);
 
-  std::unique_ptr<BindingIndex> copy() const override { return std::make_unique<HeadersExchange>(*this); }
+  std::unique_ptr<BindingIndex> copy() const override {
+    return std::make_unique<HeadersExchange>(*this);
+  }
   void add(std::string_view routing_key, const amqp::Table& arguments,
            DestinationIndex destination) override;
   void remove(std::string_view routing_key, const amqp::Table& arguments,

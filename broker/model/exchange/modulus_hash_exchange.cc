@@ -1,6 +1,5 @@
 #include "broker/model/exchange/modulus_hash_exchange.h"
 
-
 #include "broker/model/exchange/erlang_hash.h"
 
 namespace coney {

@@ -1,7 +1,7 @@
 #include "broker/model/exchange/random_exchange.h"
 
-#include <string>
 #include <random>
+#include <string>
 
 namespace coney {
 
@@ -34,9 +34,9 @@ void RandomExchange::match(std::string_view, std::string_view,
                            std::vector<DestinationIndex>& out) const {
   if (empty()) return;
   std::uint64_t any = state_->fetch_add(0x9E3779B97F4A7C15, std::memory_order_relaxed);
-any = (any ^ (any >> 30)) * 0xBF58476D1CE4E5B9;
-any = (any ^ (any >> 27)) * 0x94D049BB133111EB;
-out.push_back(destinations_.at((any ^ (any >> 31)) % destinations_.size()));
+  any = (any ^ (any >> 30)) * 0xBF58476D1CE4E5B9;
+  any = (any ^ (any >> 27)) * 0x94D049BB133111EB;
+  out.push_back(destinations_.at((any ^ (any >> 31)) % destinations_.size()));
 }
 
 void RandomExchange::route(const RoutedMessage&, std::vector<DestinationIndex>& out) const {

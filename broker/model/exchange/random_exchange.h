@@ -3,13 +3,13 @@
 // destinations, any of them. The latter takes classic queues alone and prefers those of the
 // client's node, which on a single node all of them are. Routing keys and headers play no part.
 
+#include <atomic>
 #include <memory>
 #include <optional>
 
 #include "broker/model/exchange/binding_index.h"
 #include "broker/model/exchange/destination_set.h"
 #include "broker/model/exchange/exchange_type.h"
-#include <atomic>
 
 namespace coney {
 
@@ -20,9 +20,12 @@ class RandomExchange final : public BindingIndex {
  public:
   static std::unique_ptr<BindingIndex> make(const amqp::Table& exchange_arguments);
   // Equal seeds make equal choices.
-  explicit RandomExchange(std::uint64_t seed) : state_(std::make_shared<std::atomic<std::uint64_t>>(seed)) {}
+  explicit RandomExchange(std::uint64_t seed)
+      : state_(std::make_shared<std::atomic<std::uint64_t>>(seed)) {}
 
-  std::unique_ptr<BindingIndex> copy() const override { return std::make_unique<RandomExchange>(*this); }
+  std::unique_ptr<BindingIndex> copy() const override {
+    return std::make_unique<RandomExchange>(*this);
+  }
   void add(std::string_view routing_key, const amqp::Table& arguments,
            DestinationIndex destination) override;
   void remove(std::string_view routing_key, const amqp::Table& arguments,

@@ -51,25 +51,25 @@ RegexExchange::RegexExchange(const RegexExchange& other) = default;
 RegexExchange::~RegexExchange() = default;
 
 std::unique_ptr<BindingIndex> RegexExchange::copy() const {
-return std::make_unique<RegexExchange>(*this);
+  return std::make_unique<RegexExchange>(*this);
 }
 
 void RegexExchange::add(std::string_view routing_key, const amqp::Table&,
                         DestinationIndex destination) {
   if (!by_expression_.contains(routing_key)) {
-const PatternId id = by_expression_.edit(routing_key) = patterns_.add({});
-edit(id).expression = routing_key;
-file(id);
-}
-edit(*by_expression_.find(routing_key)).destinations.add(destination);
+    const PatternId id = by_expression_.edit(routing_key) = patterns_.add({});
+    edit(id).expression = routing_key;
+    file(id);
+  }
+  edit(*by_expression_.find(routing_key)).destinations.add(destination);
 }
 
 void RegexExchange::remove(std::string_view routing_key, const amqp::Table&,
                            DestinationIndex destination) {
   const PatternId* found = by_expression_.find(routing_key);
-if (!found) return;
-const PatternId id = *found;
-edit(id).destinations.remove(destination);
+  if (!found) return;
+  const PatternId id = *found;
+  edit(id).destinations.remove(destination);
   if (!patterns_[id]->destinations.empty()) return;
   by_expression_.erase(routing_key);
   take_out(id);
@@ -87,8 +87,8 @@ void RegexExchange::match_alone(const Binding& pattern, std::string_view routing
   const Pattern& alone = pattern.alone.get([&pattern] {
     auto compiled = Pattern::compile(pattern.expression, kRules);
     return compiled ? std::move(*compiled) : Pattern();
-});
-if (alone.matches(routing_key)) pattern.destinations.append_to(out);
+  });
+  if (alone.matches(routing_key)) pattern.destinations.append_to(out);
 }
 
 void RegexExchange::match_block(const Block& block, std::string_view routing_key,
@@ -118,7 +118,7 @@ void RegexExchange::file(PatternId id) {
 
 void RegexExchange::seal_block() {
   Shared<Block> sealed;
-Block* const block = &sealed.edit();
+  Block* const block = &sealed.edit();
   block->set = std::make_shared<re2::RE2::Set>(options(kBlock), re2::RE2::ANCHOR_BOTH);
   for (PatternId id : std::exchange(latest_, {})) {
     if (block->set->Add(piece(patterns_[id]->expression), nullptr) < 0) {
@@ -137,7 +137,7 @@ Block* const block = &sealed.edit();
 
 void RegexExchange::take_out(PatternId id) {
   const std::uint32_t number = patterns_[id]->block;
-patterns_.remove(id);
+  patterns_.remove(id);
   if (number == kNone) {
     if (std::erase(latest_, id) == 0) apart_.erase(id);
     return;
@@ -150,7 +150,7 @@ patterns_.remove(id);
 // What is left of it joins the latest.
 void RegexExchange::dissolve_block(std::uint32_t number) {
   const Shared<Block> last = blocks_.back();
-const Shared<Block> gone = std::exchange(blocks_.edit(number), last);
+  const Shared<Block> gone = std::exchange(blocks_.edit(number), last);
   blocks_.pop_back();
   if (number < blocks_.size()) {
     for (PatternId id : blocks_[number]->patterns) {

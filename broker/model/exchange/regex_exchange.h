@@ -14,11 +14,11 @@
 #include <vector>
 
 #include "broker/base/pattern/pattern.h"
+#include "broker/base/shared/lazy.h"
+#include "broker/base/shared/shared_map.h"
 #include "broker/model/exchange/binding_index.h"
 #include "broker/model/exchange/destination_set.h"
 #include "broker/model/exchange/exchange_type.h"
-#include "broker/base/shared/shared_map.h"
-#include "broker/base/shared/lazy.h"
 
 namespace coney {
 
@@ -31,7 +31,7 @@ class RegexExchange final : public BindingIndex {
 
   static std::unique_ptr<BindingIndex> make(const amqp::Table& exchange_arguments);
   RegexExchange();
-RegexExchange(const RegexExchange& other);
+  RegexExchange(const RegexExchange& other);
   ~RegexExchange() override;
 
   std::unique_ptr<BindingIndex> copy() const override;
@@ -62,7 +62,7 @@ RegexExchange(const RegexExchange& other);
   void match_block(const Block& block, std::string_view routing_key,
                    std::vector<DestinationIndex>& out) const;
   Binding& edit(PatternId id) { return patterns_.edit(id).edit(); }
-void file(PatternId id);
+  void file(PatternId id);
   void seal_block();
   void take_out(PatternId id);
   void dissolve_block(std::uint32_t number);

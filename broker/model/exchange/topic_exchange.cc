@@ -1,10 +1,10 @@
 #include "broker/model/exchange/topic_exchange.h"
 
 #include <algorithm>
+#include <boost/container/small_vector.hpp>
 #include <boost/unordered/unordered_flat_set.hpp>
 #include <optional>
 #include <utility>
-#include <boost/container/small_vector.hpp>
 
 namespace coney {
 namespace {
@@ -58,14 +58,16 @@ void TopicExchange::Node::remove_child(std::string_view word) {
   if (!literals.erase(word)) (word == kStar ? star : hash) = {};
 }
 
-void TopicExchange::add(std::string_view routing_key, const amqp::Table&, DestinationIndex destination) {
+void TopicExchange::add(std::string_view routing_key, const amqp::Table&,
+                        DestinationIndex destination) {
   Node* node = &root_;
   WordReader words(routing_key);
   while (auto word = words.next()) node = &node->edit_child(*word);
   node->destinations.add(destination);
 }
 
-void TopicExchange::remove(std::string_view routing_key, const amqp::Table&, DestinationIndex destination) {
+void TopicExchange::remove(std::string_view routing_key, const amqp::Table&,
+                           DestinationIndex destination) {
   std::vector<std::pair<Node*, std::string_view>> path;  // parent and the word below it
   Node* node = &root_;
   WordReader words(routing_key);
@@ -129,7 +131,9 @@ class TopicExchange::Walk {
     return std::ranges::find(anywhere_, hash) == anywhere_.end();
   }
   [[gnu::noinline]] bool is_new_among_many(const Node* hash) {
-    if (!many_) many_ = std::make_unique<boost::unordered_flat_set<const Node*>>(anywhere_.begin(), anywhere_.end());
+    if (!many_)
+      many_ = std::make_unique<boost::unordered_flat_set<const Node*>>(anywhere_.begin(),
+                                                                       anywhere_.end());
     return many_->insert(hash).second;
   }
 
@@ -140,11 +144,13 @@ class TopicExchange::Walk {
   std::unique_ptr<boost::unordered_flat_set<const Node*>> many_;  // The same nodes.
 };
 
-[[gnu::flatten]] void TopicExchange::match(std::string_view routing_key, std::string_view, std::vector<DestinationIndex>& out) const {
+[[gnu::flatten]] void TopicExchange::match(std::string_view routing_key, std::string_view,
+                                           std::vector<DestinationIndex>& out) const {
   Walk(root_, routing_key).for_each([&](const Node& node) { node.destinations.append_to(out); });
 }
 
-void TopicExchange::match_keys(const RoutedMessage& message, std::vector<DestinationIndex>& out) const {
+void TopicExchange::match_keys(const RoutedMessage& message,
+                               std::vector<DestinationIndex>& out) const {
   boost::unordered_flat_set<const Node*> seen;
   for (const std::string_view key : message.keys) {
     Walk(root_, key).for_each([&](const Node& node) {

@@ -11,9 +11,9 @@
 #include <memory>
 #include <vector>
 
+#include "broker/base/shared/shared_map.h"
 #include "broker/model/exchange/binding_index.h"
 #include "broker/model/exchange/destination_set.h"
-#include "broker/base/shared/shared_map.h"
 
 namespace coney {
 
@@ -21,8 +21,9 @@ class TopicExchange final : public BindingIndex {
  public:
   static std::unique_ptr<BindingIndex> make(const amqp::Table& exchange_arguments);
 
-
-  std::unique_ptr<BindingIndex> copy() const override { return std::make_unique<TopicExchange>(*this); }
+  std::unique_ptr<BindingIndex> copy() const override {
+    return std::make_unique<TopicExchange>(*this);
+  }
   void add(std::string_view routing_key, const amqp::Table& arguments,
            DestinationIndex destination) override;
   void remove(std::string_view routing_key, const amqp::Table& arguments,
@@ -37,22 +38,22 @@ class TopicExchange final : public BindingIndex {
 
  private:
   struct Node {
-DestinationSet destinations;
-Shared<Node> star, hash;
-TextMap<Node> literals;
+    DestinationSet destinations;
+    Shared<Node> star, hash;
+    TextMap<Node> literals;
 
-bool is_leaf() const { return !star && !hash && literals.empty(); }
-bool is_unused() const { return is_leaf() && destinations.empty(); }
-std::size_t count() const;
-const Node* find_child(std::string_view word) const;
-Node& edit_child(std::string_view word);
-void remove_child(std::string_view word);
-};
-class Walk;
+    bool is_leaf() const { return !star && !hash && literals.empty(); }
+    bool is_unused() const { return is_leaf() && destinations.empty(); }
+    std::size_t count() const;
+    const Node* find_child(std::string_view word) const;
+    Node& edit_child(std::string_view word);
+    void remove_child(std::string_view word);
+  };
+  class Walk;
 
-void match_keys(const RoutedMessage& message, std::vector<DestinationIndex>& out) const override;
+  void match_keys(const RoutedMessage& message, std::vector<DestinationIndex>& out) const override;
 
-Node root_;
+  Node root_;
 };
 
 }  // namespace coney

@@ -5,27 +5,32 @@
 
 namespace coney {
 
-void WeightedBindings::add(std::string_view routing_key, const amqp::Table& arguments, DestinationIndex destination) {
+void WeightedBindings::add(std::string_view routing_key, const amqp::Table& arguments,
+                           DestinationIndex destination) {
   add_numbered(routing_key, arguments, destination, last_ + 1);
 }
 
-void WeightedBindings::add_numbered(std::string_view routing_key, const amqp::Table&, DestinationIndex destination, BindingNumber number) {
+void WeightedBindings::add_numbered(std::string_view routing_key, const amqp::Table&,
+                                    DestinationIndex destination, BindingNumber number) {
   shares_.edit(number) = {destination, weight_of(routing_key)};
   last_ = std::max(last_, number);
   ranges_.reset();
 }
 
 // The latest of equal bindings goes, so that the fewest keys move.
-void WeightedBindings::remove(std::string_view routing_key, const amqp::Table& arguments, DestinationIndex destination) {
+void WeightedBindings::remove(std::string_view routing_key, const amqp::Table& arguments,
+                              DestinationIndex destination) {
   const std::uint64_t weight = weight_of(routing_key);
   BindingNumber latest = 0;
   for (const auto& [number, share] : shares_) {
-    if (share.destination == destination && share.weight == weight) latest = std::max(latest, number);
+    if (share.destination == destination && share.weight == weight)
+      latest = std::max(latest, number);
   }
   remove_numbered(routing_key, arguments, destination, latest);
 }
 
-void WeightedBindings::remove_numbered(std::string_view, const amqp::Table&, DestinationIndex, BindingNumber number) {
+void WeightedBindings::remove_numbered(std::string_view, const amqp::Table&, DestinationIndex,
+                                       BindingNumber number) {
   if (shares_.erase(number)) ranges_.reset();
 }
 

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <vector>
+
 #include "broker/base/shared/lazy.h"
 #include "broker/base/shared/shared_map.h"
 #include "broker/model/exchange/binding_index.h"
@@ -12,10 +13,14 @@ namespace coney {
 
 class WeightedBindings : public BindingIndex {
  public:
-  void add(std::string_view routing_key, const amqp::Table& arguments, DestinationIndex destination) final;
-  void remove(std::string_view routing_key, const amqp::Table& arguments, DestinationIndex destination) final;
-  void add_numbered(std::string_view routing_key, const amqp::Table& arguments, DestinationIndex destination, BindingNumber number) final;
-  void remove_numbered(std::string_view routing_key, const amqp::Table& arguments, DestinationIndex destination, BindingNumber number) final;
+  void add(std::string_view routing_key, const amqp::Table& arguments,
+           DestinationIndex destination) final;
+  void remove(std::string_view routing_key, const amqp::Table& arguments,
+              DestinationIndex destination) final;
+  void add_numbered(std::string_view routing_key, const amqp::Table& arguments,
+                    DestinationIndex destination, BindingNumber number) final;
+  void remove_numbered(std::string_view routing_key, const amqp::Table& arguments,
+                       DestinationIndex destination, BindingNumber number) final;
   bool empty() const final { return shares_.empty(); }
 
  protected:

@@ -158,9 +158,9 @@ class MessageBuilder {
   std::uint64_t missing() const { return missing_; }
   void append(std::string_view body_part);
   void mark_died(bool has_one_key);
-// For a field of the trailer that depends on the body.
-const Message& unfinished() const { return *message_; }
-char* end_of_trailer() { return message_.message_->own_data() + message_->bytes().size(); }
+  // For a field of the trailer that depends on the body.
+  const Message& unfinished() const { return *message_; }
+  char* end_of_trailer() { return message_.message_->own_data() + message_->bytes().size(); }
   MessageRef finish() { return std::move(message_); }
   void abandon() { message_.reset(); }
 

@@ -1,11 +1,12 @@
 #include "broker/model/message/stream_run.h"
 
+#include <isa-l/crc.h>
+
 #include <cassert>
 #include <string>
 
 #include "amqp/wire.h"
 #include "protocols/stream/entry.h"
-#include <isa-l/crc.h>
 
 namespace coney {
 namespace {
@@ -45,7 +46,7 @@ std::optional<StreamRun> StreamRun::read(std::string_view trailer) {
     run.publisher = publisher;
   }
   if ((flags & kRunHasChecksums) != 0) run.checksums = Checksums{from.u32(), from.u32()};
-const bool is_sound = from.ok() && run.entries != 0 && run.messages >= run.entries;
+  const bool is_sound = from.ok() && run.entries != 0 && run.messages >= run.entries;
   return is_sound ? std::optional(run) : std::nullopt;
 }
 
@@ -60,8 +61,9 @@ MessageBuilder StreamRun::builder(std::size_t body_size) const {
   std::string trailer(1, kTag);
   amqp::Encoder out(trailer);
   out.u8(static_cast<std::uint8_t>(
-      (continues ? kRunContinues : 0) | (checksums ? kRunHasChecksums : 0) | (filter_value ? kRunHasFilterValue : 0) |
-      (publisher ? kRunHasPublisher : 0) | (publisher && publisher->claim != 0 ? kRunHasClaim : 0) |
+      (continues ? kRunContinues : 0) | (checksums ? kRunHasChecksums : 0) |
+      (filter_value ? kRunHasFilterValue : 0) | (publisher ? kRunHasPublisher : 0) |
+      (publisher && publisher->claim != 0 ? kRunHasClaim : 0) |
       (publisher && publisher->previous_id ? kRunHasPreviousId : 0)));
   out.u32(messages);
   out.u16(entries);
@@ -73,18 +75,19 @@ MessageBuilder StreamRun::builder(std::size_t body_size) const {
     if (publisher->claim != 0) out.u64(publisher->claim);
   }
   if (checksums) {
-out.u32(checksums->before);
-out.u32(checksums->after);
-}
-return {{}, {}, header_of_run(body_size), body_size, true, trailer};
+    out.u32(checksums->before);
+    out.u32(checksums->after);
+  }
+  return {{}, {}, header_of_run(body_size), body_size, true, trailer};
 }
 
 MessageRef StreamRun::finish(MessageBuilder&& run, Checksums& checksums) {
-const Message& message = run.unfinished();
-const std::string_view body = message.body();
-checksums.after = crc32_gzip_refl(checksums.before, reinterpret_cast<const unsigned char*>(body.data()), body.size());
-amqp::wire::store(run.end_of_trailer() - sizeof checksums.after, checksums.after);
-return run.finish();
+  const Message& message = run.unfinished();
+  const std::string_view body = message.body();
+  checksums.after = crc32_gzip_refl(
+      checksums.before, reinterpret_cast<const unsigned char*>(body.data()), body.size());
+  amqp::wire::store(run.end_of_trailer() - sizeof checksums.after, checksums.after);
+  return run.finish();
 }
 
 MessageRef StreamRun::behind(const Message& run, std::uint64_t id) {
@@ -98,7 +101,7 @@ MessageRef StreamRun::behind(const Message& run, std::uint64_t id) {
   }
   publisher.previous_id = id;
   rest.continues = false;
-rest.checksums.reset();
+  rest.checksums.reset();
   return rest.with_body(body);
 }
 

@@ -33,18 +33,18 @@ struct StreamRun {
   };
 
   // The CRC-32 of a chunk before and after this run's entries. The first is 0 unless the run
-// continues another one. Release 0.4.0 ignores them.
-struct Checksums {
-std::uint32_t before = 0, after = 0;
-};
+  // continues another one. Release 0.4.0 ignores them.
+  struct Checksums {
+    std::uint32_t before = 0, after = 0;
+  };
 
-std::uint32_t messages = 0;
+  std::uint32_t messages = 0;
   std::uint16_t entries = 0;
   // The run was sent together with the run before it, so the two may share a chunk.
   bool continues = false;
   std::optional<std::string_view> filter_value{};  // Of all entries; at most 65,535 bytes.
   std::optional<Publisher> publisher{};
-std::optional<Checksums> checksums{};
+  std::optional<Checksums> checksums{};
 
   // REQUIRES: there is a publisher.
   std::uint64_t last_id() const { return publisher.value().first_id + entries - 1; }
@@ -62,8 +62,8 @@ std::optional<Checksums> checksums{};
   // The same for a body of this size that the caller appends in parts.
   MessageBuilder builder(std::size_t body_size) const;
   // Ends a builder() whose run had these checksums, and computes `after` for both.
-static MessageRef finish(MessageBuilder&& run, Checksums& checksums);
-// Returns the entries behind this publishing id. REQUIRES: `run` has the id, and a later one.
+  static MessageRef finish(MessageBuilder&& run, Checksums& checksums);
+  // Returns the entries behind this publishing id. REQUIRES: `run` has the id, and a later one.
   static MessageRef behind(const Message& run, std::uint64_t id);
 
  private:

@@ -34,14 +34,16 @@ class ChunkQueue::Chunk {
     check(bytes);
     output_.append(bytes);
   }
-  void add(const MessageRef& owner, std::string_view bytes, std::optional<StreamRun::Checksums> known = {}) {
-if (known && known->before == head_.crc) {
-head_.crc = known->after;
-head_.size += static_cast<std::uint32_t>(bytes.size());
-} else {
-check(bytes);
-}
-bytes.size() < OutputBuffer::kReferenceFrom ? output_.append(bytes) : output_.append_reference(owner, bytes);
+  void add(const MessageRef& owner, std::string_view bytes,
+           std::optional<StreamRun::Checksums> known = {}) {
+    if (known && known->before == head_.crc) {
+      head_.crc = known->after;
+      head_.size += static_cast<std::uint32_t>(bytes.size());
+    } else {
+      check(bytes);
+    }
+    bytes.size() < OutputBuffer::kReferenceFrom ? output_.append(bytes)
+                                                : output_.append_reference(owner, bytes);
   }
   const DeliverHead& finish() {
     store_deliver_head(place_of_head_, head_);
@@ -117,7 +119,8 @@ bool ChunkQueue::take_run(Chunk& chunk, const StreamRun& run) {
       part = fitting;
     }
   }
-  chunk.add(message, rest.substr(0, part.bytes), part.bytes == message->body().size() ? run.checksums : std::nullopt);
+  chunk.add(message, rest.substr(0, part.bytes),
+            part.bytes == message->body().size() ? run.checksums : std::nullopt);
   chunk.count(part.entries, part.messages);
   taken_ = {taken_.bytes + part.bytes, taken_.entries + part.entries,
             taken_.messages + part.messages};

@@ -14,7 +14,7 @@ RunBuilder::Run RunBuilder::finish(std::optional<std::uint64_t> previous_id, std
   if (!filter_value_.empty()) run.filter_value = filter_value_;
   if (!name_.empty()) run.publisher = {name_, ids_.front(), previous_id, claim};
   run.checksums = checksums_ = {run.continues ? checksums_.after : 0};
-MessageBuilder body = run.builder(bytes_);
+  MessageBuilder body = run.builder(bytes_);
   for (const std::string_view entry : entries_) body.append(entry);
   Run finished{StreamRun::finish(std::move(body), checksums_), messages_, ids_};
   entries_.clear();

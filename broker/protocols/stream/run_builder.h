@@ -67,7 +67,7 @@ class RunBuilder {
   std::size_t weight_ = 0;  // The entries have at most so many bytes, packed or unpacked.
   std::uint32_t messages_ = 0;
   bool continues_ = false;
-StreamRun::Checksums checksums_;  // Of the last run.
+  StreamRun::Checksums checksums_;  // Of the last run.
 };
 
 }  // namespace coney::stream_protocol

@@ -21,8 +21,9 @@ std::uint64_t letter_window(const QueueJournal& journal) {
 }
 
 // The target queues of a dead letter, without those that would form an endless cycle.
-std::vector<QueueId> destinations(RoutingCatalog& catalog, const Vhost& vhost, const Exchange& exchange,
-                                  const Message& dead, const Death& death) {
+std::vector<QueueId> destinations(RoutingCatalog& catalog, const Vhost& vhost,
+                                  const Exchange& exchange, const Message& dead,
+                                  const Death& death) {
   std::vector<QueueId> queues;
   const auto header = dead.header().substr(amqp::kContentHeaderSize);
   const auto properties = *amqp::PropertyList::decode(header);

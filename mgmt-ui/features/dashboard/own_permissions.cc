@@ -31,7 +31,8 @@ Reply list_own_permissions(Call& call) {
       rows.push_back(everything_in(call.caller.name, name));
       rows.back()["decided_by"] = to_string(principal.backends.authz);
     } else if (user) {
-      if (const Permissions* found = user->permissions.find(name)) rows.push_back(permission_row(*found->record));
+      if (const Permissions* found = user->permissions.find(name))
+        rows.push_back(permission_row(*found->record));
     }
   }
   return list(call.request, ReadyRows(std::move(rows), "vhost"));

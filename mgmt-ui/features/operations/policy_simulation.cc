@@ -148,7 +148,8 @@ Reply simulate_policy(Call& call) {
       .vhost = call.name("vhost"), .is_operator = is_operator, .name = call.name("name")};
   auto policy = policy_from_json(body->object(), std::move(named));
   if (!policy) return bad_request(json::string(policy.error().reason));
-  return simulate(call, is_operator, PolicySimulation::of_put(*vhost->policies, std::move(*policy)));
+  return simulate(call, is_operator,
+                  PolicySimulation::of_put(*vhost->policies, std::move(*policy)));
 }
 
 }  // namespace

@@ -136,7 +136,8 @@ Reply list_permissions_of_user(Call& call) {
   if (!user) return no_such_object();
   std::vector<json::object> rows;
   for (const Vhost* vhost : call.directory.vhosts()) {
-    if (const Permissions* found = user->permissions.find(vhost->record->name)) rows.push_back(permission_row(*found->record));
+    if (const Permissions* found = user->permissions.find(vhost->record->name))
+      rows.push_back(permission_row(*found->record));
   }
   return list(call.request, ReadyRows(std::move(rows), "vhost"));
 }

@@ -105,7 +105,8 @@ Reply list_vhost_permissions(Call& call) {
   if (!vhost) return no_such_object();
   std::vector<std::shared_ptr<const PermissionRecord>> records;
   for (const User* user : call.directory.users()) {
-    if (const Permissions* found = user->permissions.find(vhost->record->name)) records.push_back(found->record);
+    if (const Permissions* found = user->permissions.find(vhost->record->name))
+      records.push_back(found->record);
   }
   return list_records(call.request, std::move(records), permission_row, &PermissionRecord::user);
 }

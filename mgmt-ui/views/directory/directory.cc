@@ -19,18 +19,19 @@ void sort_by_name(Items& items) {
 }  // namespace
 
 void Directory::apply(const CatalogUpdate& update) {
-for (const Change& change : update.changes) note(change);
-catalog_.advance_to(update.catalog);
-vhosts_.valid = false;
+  for (const Change& change : update.changes) note(change);
+  catalog_.advance_to(update.catalog);
+  vhosts_.valid = false;
 }
 
 // Records that are put again may be other objects.
 void Directory::note(const Change& change) {
   if (is_any<VhostPut, VhostRemoved>(change)) {
     users_.valid = false;
-queues_.forget();
+    queues_.forget();
     exchanges_.forget();
-  } else if (is_any<UserPut, UserRemoved, PermissionPut, PermissionRemoved, TopicPermissionPut, TopicPermissionRemoved>(change)) {
+  } else if (is_any<UserPut, UserRemoved, PermissionPut, PermissionRemoved, TopicPermissionPut,
+                    TopicPermissionRemoved>(change)) {
     users_.valid = false;
   } else if (const auto* queue = std::get_if<QueuePut>(&change)) {
     queues_.note(queue->record->vhost, queue->record->name);

@@ -1,6 +1,6 @@
 #pragma once
-// The management's version of the catalog, and its objects in the order in which lists show them. Used by the management's thread.
-// Pointers returned live until the next apply().
+// The management's version of the catalog, and its objects in the order in which lists show them.
+// Used by the management's thread. Pointers returned live until the next apply().
 
 #include <memory>
 #include <optional>
@@ -19,9 +19,9 @@ struct QueueEntry {
   using Record = QueueRecord;
   const Vhost* vhost;
   const CatalogQueue* queue;
-DestinationIndex destination = 0;  // It stays the same in later versions.
+  DestinationIndex destination = 0;  // It stays the same in later versions.
 
-void follow(const Catalog& catalog) { queue = catalog.destinations()[destination].queue; }
+  void follow(const Catalog& catalog) { queue = catalog.destinations()[destination].queue; }
 
   const std::shared_ptr<const Record>& record() const { return queue->record; }
   static std::optional<QueueEntry> find(const Vhost& vhost, std::string_view name) {
@@ -40,18 +40,20 @@ struct ExchangeEntry {
   using Record = ExchangeRecord;
   const Vhost* vhost;
   const Exchange* exchange;
-DestinationIndex destination = 0;
+  DestinationIndex destination = 0;
 
-void follow(const Catalog& catalog) { exchange = catalog.destinations()[destination].exchange; }
+  void follow(const Catalog& catalog) { exchange = catalog.destinations()[destination].exchange; }
 
   const std::shared_ptr<const Record>& record() const { return exchange->record; }
   static std::optional<ExchangeEntry> find(const Vhost& vhost, std::string_view name) {
     const Exchange* exchange = vhost.find_exchange(name);
-    return exchange ? std::optional(ExchangeEntry{&vhost, exchange, exchange->destination}) : std::nullopt;
+    return exchange ? std::optional(ExchangeEntry{&vhost, exchange, exchange->destination})
+                    : std::nullopt;
   }
   template <typename Use>
   static void each(const Vhost& vhost, Use use) {
-    for (const auto& [name, exchange] : vhost.exchanges) use(ExchangeEntry{&vhost, exchange.get(), exchange->destination});
+    for (const auto& [name, exchange] : vhost.exchanges)
+      use(ExchangeEntry{&vhost, exchange.get(), exchange->destination});
   }
 };
 

@@ -43,7 +43,7 @@ class SortedEntries {
       merge(catalog);
     }
     if (std::exchange(version_, catalog.version()) != catalog.version()) follow(catalog);
-return items_;
+    return items_;
   }
   // Of items(), in its order.
   std::shared_ptr<const Records> records(const Catalog& catalog) {
@@ -73,18 +73,21 @@ return items_;
   }
 
   void follow(const Catalog& catalog) {
-for (auto at = items_.begin(); at != items_.end();) {
-const auto first = records_->begin() + (at - items_.begin());
-const Vhost* vhost = catalog.find_vhost((*first)->vhost);
-const auto is_in_it = [vhost](const auto& record) { return record->vhost == vhost->record->name; };
-for (const auto end = at + (std::partition_point(first, records_->end(), is_in_it) - first); at != end; ++at) {
-at->vhost = vhost;
-at->follow(catalog);
-}
-}
-}
+    for (auto at = items_.begin(); at != items_.end();) {
+      const auto first = records_->begin() + (at - items_.begin());
+      const Vhost* vhost = catalog.find_vhost((*first)->vhost);
+      const auto is_in_it = [vhost](const auto& record) {
+        return record->vhost == vhost->record->name;
+      };
+      for (const auto end = at + (std::partition_point(first, records_->end(), is_in_it) - first);
+           at != end; ++at) {
+        at->vhost = vhost;
+        at->follow(catalog);
+      }
+    }
+  }
 
-// Objects that are gone are known by their records.
+  // Objects that are gone are known by their records.
   void merge(const Catalog& catalog) {
     std::ranges::sort(changed_);
     changed_.erase(std::unique(changed_.begin(), changed_.end()), changed_.end());
@@ -122,9 +125,9 @@ at->follow(catalog);
 
   std::vector<Entry> items_;
   std::shared_ptr<const Records> records_;
-  std::vector<Key> changed_;  // since then
+  std::vector<Key> changed_;   // since then
   std::uint64_t version_ = 0;  // Of the catalog into which the items point.
-bool valid_ = false;
+  bool valid_ = false;
 };
 
 }  // namespace coney::management

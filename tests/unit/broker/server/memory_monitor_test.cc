@@ -15,11 +15,11 @@ namespace coney {
 namespace {
 
 TEST(DefaultShards, FitTheProcessorsAndTheMemoryLimit) {
-constexpr std::uint64_t kLimitOfChart = std::uint64_t{614} << 20;
-EXPECT_EQ(default_shards(8, kLimitOfChart), 8U);
-EXPECT_EQ(default_shards(64, kLimitOfChart), 19U);
-EXPECT_EQ(default_shards(64, 1), 2U);
-EXPECT_EQ(default_shards(1, 1), 1U);
+  constexpr std::uint64_t kLimitOfChart = std::uint64_t{614} << 20;
+  EXPECT_EQ(default_shards(8, kLimitOfChart), 8U);
+  EXPECT_EQ(default_shards(64, kLimitOfChart), 19U);
+  EXPECT_EQ(default_shards(64, 1), 2U);
+  EXPECT_EQ(default_shards(1, 1), 1U);
 }
 
 TEST(MemoryLimit, AbsoluteWinsOverRelative) {

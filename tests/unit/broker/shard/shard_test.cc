@@ -12,8 +12,8 @@
 #include "broker/shard/server_context.h"
 #include "broker/shard/shard_connections.h"
 #include "broker/shard/shard_queues.h"
-#include "tests/unit/broker/queue/queue_ports.h"
 #include "tests/support/catalog_update.h"
+#include "tests/unit/broker/queue/queue_ports.h"
 
 namespace coney {
 namespace {
@@ -68,9 +68,9 @@ class ShardTest : public testing::Test, private TopologySink {
     shards_[static_cast<std::size_t>(shard)]->deliver_mail(batch);
   }
   Catalog catalog_;  // As the shards have it.
-void change(Changes changes) {
+  void change(Changes changes) {
     auto shared = share(test::update_of(catalog_, std::move(changes)));
-catalog_ = shared->catalog;
+    catalog_ = shared->catalog;
     for (int n : {0, 1}) send(n, ChangesMail{shared});
   }
   // Runs `task` turn after turn on the shard until it returns true. Before start().
@@ -91,7 +91,7 @@ catalog_ = shared->catalog;
  private:
   void publish(const CatalogUpdatePtr& update) override {
     catalog_ = update->catalog;
-for (const Change& each : update->changes) {
+    for (const Change& each : update->changes) {
       if (auto* removed = std::get_if<QueueRemoved>(&each)) removed_.set_value(removed->id);
     }
     for (int n : {0, 1}) send(n, ChangesMail{update});

@@ -1,7 +1,7 @@
-#include "broker/topology/routing_catalog.h"
-
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+
+#include "broker/topology/routing_catalog.h"
 
 namespace coney {
 namespace {

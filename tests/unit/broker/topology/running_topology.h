@@ -12,10 +12,10 @@
 #include <utility>
 #include <vector>
 
+#include "broker/topology/routing_catalog.h"
 #include "broker/topology/topology.h"
 #include "tests/unit/broker/topology/other_node.h"
 #include "tests/unit/persistence/temporary_directory.h"
-#include "broker/topology/routing_catalog.h"
 
 namespace coney {
 

@@ -7,8 +7,8 @@
 #include <charconv>
 
 #include "mgmt-ui/http/server/http_server.h"
-#include "tests/unit/mgmt-ui/api/api_fixture.h"
 #include "tests/support/catalog_update.h"
+#include "tests/unit/mgmt-ui/api/api_fixture.h"
 
 namespace coney::management {
 namespace {
@@ -178,7 +178,8 @@ TEST_F(SlowClientsTest, DefinitionsAreThoseOfOneMoment) {
     EXPECT_EQ(whole.at("queues").as_array().back().at("name"), json::value(name_of(kQueues - 1)));
     EXPECT_EQ(whole.at("bindings").as_array().back().at("destination"),
               json::value(name_of(kQueues - 1)));
-    directory_.apply(test::update_of(directory_.catalog(), 
+    directory_.apply(test::update_of(
+        directory_.catalog(),
         Changes{QueueRemoved{"/", "new", id_of(kQueues)},
                 QueuePut{.record = std::make_shared<QueueRecord>(
                              QueueRecord{.vhost = "/", .name = name_of(kQueues - 1)}),

@@ -1,5 +1,5 @@
-#include "tests/unit/mgmt-ui/api/api_fixture.h"
 #include "tests/support/catalog_update.h"
+#include "tests/unit/mgmt-ui/api/api_fixture.h"
 
 // Exchanges, queues and bindings.
 

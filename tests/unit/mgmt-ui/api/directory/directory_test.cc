@@ -5,8 +5,8 @@
 #include <random>
 #include <set>
 
-#include "tests/support/seed.h"
 #include "tests/support/catalog_update.h"
+#include "tests/support/seed.h"
 
 namespace coney::management {
 namespace {
@@ -40,7 +40,9 @@ Names names_of(const Entries& entries) {
 
 class DirectoryTest : public testing::Test {
  protected:
-  void apply(Change change) { directory_.apply(test::update_of(directory_.catalog(), {std::move(change)})); }
+  void apply(Change change) {
+    directory_.apply(test::update_of(directory_.catalog(), {std::move(change)}));
+  }
 
   Directory directory_;
 };

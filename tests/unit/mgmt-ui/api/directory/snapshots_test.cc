@@ -1,7 +1,7 @@
 #include "mgmt-ui/views/directory/snapshots.h"
 
-#include "tests/unit/mgmt-ui/api/api_fixture.h"
 #include "tests/support/catalog_update.h"
+#include "tests/unit/mgmt-ui/api/api_fixture.h"
 
 namespace coney::management {
 namespace {
