@@ -19,6 +19,7 @@
 #include "broker/queue/interfaces/queue_client.h"
 #include "broker/queue/interfaces/queue_host.h"
 #include "broker/queue/storage/storage_mail.h"
+#include "broker/topology/catalog.h"
 #include "broker/topology/topology.h"
 #include "persistence/groups/payload.h"
 
@@ -168,7 +169,9 @@ struct DirectReplyQueryMail {
 // ---- topology thread -> every shard ----
 
 struct ChangesMail {
-  std::shared_ptr<const Changes> changes;
+  CatalogUpdatePtr update;
+  // Otherwise the shard only takes the new version, and may have skipped other such versions.
+  bool concerns_shard = true;
 };
 struct TopologyAnswerMail {
   ConnectionId to;

@@ -1,7 +1,5 @@
 #include "broker/shard/shard.h"
 
-#include <pthread.h>
-
 #include <algorithm>
 
 #include "broker/base/transport/file_descriptor.h"
@@ -17,6 +15,7 @@
 #include "broker/shard/shard_routes.h"
 #include "broker/shard/shard_stats.h"
 #include "persistence/free_memory.h"
+#include "persistence/thread_name.h"
 
 namespace coney {
 namespace {
@@ -66,7 +65,7 @@ void Shard::join() {
 void Shard::run() {
   std::unique_lock owner(owner_);
   thread_ = std::this_thread::get_id();
-  pthread_setname_np(pthread_self(), ("coney-" + std::to_string(int(id_))).c_str());
+  name_this_thread(std::to_string(index_of(id_)));
   now_ = Clock::now();
   turn();  // what there was at the start is there before the first tick, whenever that comes
   schedule_tick();
@@ -110,6 +109,7 @@ void Shard::stand_in() {
 void Shard::turn() {
   bytes_this_turn_ = 0;
   scan_work_ = 0;
+  if (inbox_.has_left_version()) drain_inbox();  // Timers route dead letters.
   loop_->run_tasks(now_);
   while (bytes_this_turn_ < kBytesPerTurn && loop_->serve_socket()) {
   }
@@ -167,6 +167,10 @@ void Shard::deliver_mail(Mail&& mail) {
   std::vector<Mail> batch;
   batch.push_back(std::move(mail));
   deliver_mail(batch);
+}
+
+void Shard::leave_version(const CatalogUpdatePtr& version) {
+  if (inbox_.leave_version(version)) wake();
 }
 
 void Shard::deliver_task(std::function<void()> task) {

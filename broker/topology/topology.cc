@@ -15,6 +15,7 @@
 #include "broker/topology/initial_state.h"
 #include "broker/topology/remote_declarations.h"
 #include "broker/topology/topology_state.h"
+#include "persistence/thread_name.h"
 
 namespace coney {
 
@@ -200,7 +201,7 @@ bool Topology::Thread::finds_all_queues() {
 
 void Topology::Thread::publish() {
   Changes changes = state_.take_changes();
-  if (!changes.empty()) sink_.publish(std::make_shared<const Changes>(std::move(changes)));
+  if (!changes.empty()) sink_.publish(share(CatalogUpdate{std::move(changes), state_.catalog()}));
   if (auto events = state_.take_events(); !events.empty()) sink_.announce(events);
 }
 
@@ -230,10 +231,12 @@ void Topology::Thread::await_transaction() {
 }
 
 void Topology::Thread::run() {
+  name_this_thread("topology");
   do {
     while (step()) {
     }
   } while (wait());
+  if (const auto failed = state_.store_deferred()) not_stored(*failed);
 }
 
 // One transaction is open at a time, and its answers leave before the next one begins. Returns
@@ -244,6 +247,7 @@ bool Topology::Thread::step() {
   if (batch_ && log_->is_everywhere()) send_answers();
   log_->work();
   const bool is_current = apply_news();
+  if (log_->wants_compaction() && !state_.store_deferred()) log_->compact();
   // A client that gets an answer may go on with another node.
   if (batch_ && is_current && !log_->is_everywhere()) return false;
   if (batch_) send_answers();

@@ -5,6 +5,7 @@
 #include <random>
 #include <set>
 
+#include "tests/support/catalog_update.h"
 #include "tests/support/seed.h"
 
 namespace coney::management {
@@ -39,7 +40,9 @@ Names names_of(const Entries& entries) {
 
 class DirectoryTest : public testing::Test {
  protected:
-  void apply(Change change) { directory_.apply(std::span(&change, 1)); }
+  void apply(Change change) {
+    directory_.apply(test::update_of(directory_.catalog(), {std::move(change)}));
+  }
 
   Directory directory_;
 };
