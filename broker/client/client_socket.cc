@@ -1,6 +1,26 @@
 #include "broker/client/client_socket.h"
 
+#include "persistence/file/file.h"
+
 namespace coney {
+namespace {
+
+IoResult write_some(Transport& transport, const OutputBuffer& output) {
+  constexpr std::size_t kMaxPieces = 64;
+  iovec pieces[kMaxPieces];
+  const std::size_t count = output.gather(pieces, kMaxPieces);
+  if (output.may_have_file_piece() && transport.takes_files()) [[unlikely]] {
+    const auto [file, offset, index] = output.find_file_piece(count);
+    const std::size_t taken =
+        file ? transport.write_file({pieces, index},
+                                    {file->descriptor(), offset, pieces[index].iov_len})
+             : 0;
+    if (taken != 0) return {IoStatus::kOk, taken, {}};
+  }
+  return transport.write({pieces, count});
+}
+
+}  // namespace
 
 void ClientSocket::watch_with(std::unique_ptr<SocketWatch> watch) {
   watch_ = std::move(watch);
@@ -23,11 +43,9 @@ IoResult ClientSocket::read(std::span<char> into, Time now) {
 }
 
 IoResult ClientSocket::write(Time now) {
-  constexpr std::size_t kMaxPieces = 64;
   std::size_t written = 0;
   while (!output_.empty()) {
-    iovec pieces[kMaxPieces];
-    IoResult result = transport_->write({pieces, output_.gather(pieces, kMaxPieces)});
+    IoResult result = write_some(*transport_, output_);
     output_.consume(result.bytes);
     if (result.bytes != 0) {
       written += result.bytes;

@@ -50,6 +50,7 @@ void OutputBuffer::append(std::string_view bytes) {
 void OutputBuffer::append_reference(MessageRef message, std::string_view part) {
   if (part.empty()) return;
   Piece& piece = pieces_.emplace_back();
+  has_origins_ |= message->origin() != nullptr;
   piece.message = std::move(message);
   piece.data = part.data();
   piece.size = part.size();
@@ -67,6 +68,22 @@ std::size_t OutputBuffer::gather(iovec* entries, std::size_t max) const {
     skip = 0;
   }
   return filled;
+}
+
+OutputBuffer::FilePiece OutputBuffer::find_file_piece(std::size_t max) const {
+  // For fewer bytes, a system call of their own costs more than the copy.
+  constexpr std::size_t kSmallest = std::size_t{32} << 10;
+  for (std::size_t at = head_, index = 0; at != pieces_.size() && index != max; ++at) {
+    const Piece& piece = pieces_[at];
+    const std::size_t skip = at == head_ ? written_ : 0;
+    const FileOrigin* origin =
+        piece.message && piece.size >= kSmallest + skip ? piece.message->origin() : nullptr;
+    if (auto file = origin ? origin->file.lock() : nullptr)
+      return {std::move(file),
+              origin->offset + static_cast<std::size_t>(piece.data - origin->bytes) + skip, index};
+    if (piece.size > skip) ++index;
+  }
+  return {};
 }
 
 void OutputBuffer::consume(std::size_t count) {
@@ -115,6 +132,7 @@ void OutputBuffer::clear() {
   head_ = 0;
   written_ = 0;
   next_chunk_size_ = 0;
+  has_origins_ = false;
 }
 
 }  // namespace coney

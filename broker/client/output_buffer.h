@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "broker/model/message/message.h"
+#include "persistence/file/file_origin.h"
 
 namespace coney {
 
@@ -56,6 +57,14 @@ class OutputBuffer {
 
   // Fills at most `max` entries, from the front; returns how many.
   std::size_t gather(iovec* entries, std::size_t max) const;
+  // The first large piece whose bytes are also in an open file, if it is among the first `max`.
+  struct FilePiece {
+    std::shared_ptr<const File> file;  // Null if there is no such piece.
+    std::uint64_t offset = 0;
+    std::size_t index = 0;  // Among the entries of gather().
+  };
+  FilePiece find_file_piece(std::size_t max) const;
+  bool may_have_file_piece() const { return has_origins_; }
   void consume(std::size_t count);
 
  private:
@@ -87,6 +96,7 @@ class OutputBuffer {
   std::size_t size_ = 0;
   std::unique_ptr<char, FreeChunk> spare_;  // of kChunkSize, kept while there is something to write
   std::size_t next_chunk_size_ = 0;
+  bool has_origins_ = false;
 };
 
 }  // namespace coney

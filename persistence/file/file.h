@@ -41,6 +41,8 @@ class File {
   virtual StorageResult<void> allocate(std::uint64_t bytes) = 0;
   virtual StorageResult<void> truncate(std::uint64_t size) = 0;
   virtual StorageResult<std::uint64_t> size() = 0;
+  // For sendfile(); -1 if the file has none.
+  virtual int descriptor() const { return -1; }
 
   StorageResult<void> write_at(std::uint64_t offset, std::string_view bytes) {
     return write_at(offset, std::span(&bytes, 1));

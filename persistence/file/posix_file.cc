@@ -99,6 +99,7 @@ class PosixFile : public File {
   PosixFile(const PosixFile&) = delete;
   PosixFile& operator=(const PosixFile&) = delete;
   ~PosixFile() override { ::close(descriptor_); }
+  int descriptor() const override { return descriptor_; }
 
   StorageResult<void> write_at(std::uint64_t offset,
                                std::span<const std::string_view> pieces) override {

@@ -11,6 +11,7 @@
 
 #include "persistence/byte_buffer.h"
 #include "persistence/encoding.h"
+#include "persistence/file/file_origin.h"
 #include "persistence/message_facts.h"
 #include "persistence/storage_error.h"
 #include "persistence/stored_ids.h"
@@ -92,12 +93,17 @@ class Chunk {
   std::string_view bytes() const { return bytes_.view(); }
   std::string_view payload() const { return bytes().substr(ChunkHeader::kBytes); }
   ChunkReader read() const { return {header_, payload()}; }
+  const FileOrigin& origin() const { return origin_; }
+  void set_origin(std::weak_ptr<const File> file, std::uint64_t offset) {
+    origin_ = {std::move(file), offset, bytes().data()};
+  }
 
  private:
   friend class ChunkBuilder;
   Chunk(ChunkHeader header, ByteBuffer bytes) : header_(header), bytes_(std::move(bytes)) {}
 
   ChunkHeader header_;
+  FileOrigin origin_;
   ByteBuffer bytes_;
 };
 

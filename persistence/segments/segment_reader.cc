@@ -55,7 +55,9 @@ void SegmentReader::run() {
     if (handed_out.empty()) continue;
     const auto now = std::chrono::steady_clock::now();
     if (look_at && now < *look_at) continue;
+    if (look_at) lent_.clear();
     if (std::erase_if(handed_out, is_freed) != 0) release_free_memory();
+    if (handed_out.empty()) lent_.clear();
     look_at = handed_out.empty() ? std::nullopt : std::optional(now + std::chrono::seconds(1));
   }
 }
@@ -71,10 +73,26 @@ StorageResult<std::shared_ptr<const Chunk>> SegmentReader::read(const ChunkRef& 
   auto bytes = read_chunk_bytes(files_, ref);
   if (!bytes) return bytes.error();
   auto chunk = Chunk::parse(std::move(*bytes));
-  if (chunk) return std::make_shared<const Chunk>(std::move(*chunk));
+  if (chunk) {
+    // Only the runs of streams occupy several positions, and are sent as they are stored.
+    if (ChunkEntry first; chunk->read().next(first) && first.facts.further != 0)
+      chunk->set_origin(lend(ref), ref.offset);
+    return std::make_shared<const Chunk>(std::move(*chunk));
+  }
   auto again = read_chunk_bytes(files_, ref);
   if (again) quarantine(ref, again->view());
   return in_file(ref, chunk.error());
+}
+
+std::weak_ptr<const File> SegmentReader::lend(const ChunkRef& ref) {
+  constexpr std::size_t kMostFiles = 32;
+  if (!lent_.contains(ref.file->path())) {
+    auto file = files_.open(ref.file->path(), OpenMode::kRead);
+    if (!file) return {};
+    if (lent_.size() == kMostFiles) lent_.clear();
+    lent_[ref.file->path()] = std::move(*file);
+  }
+  return lent_[ref.file->path()];
 }
 
 void SegmentReader::quarantine(const ChunkRef& ref, std::string_view bytes) {

@@ -1,6 +1,7 @@
 #pragma once
 // The thread that reads chunks and checks them.
 
+#include <map>
 #include <memory>
 #include <thread>
 #include <vector>
@@ -39,6 +40,7 @@ class SegmentReader {
  private:
   void run();
   StorageResult<std::shared_ptr<const Chunk>> read(const ChunkRef& ref);
+  std::weak_ptr<const File> lend(const ChunkRef& ref);
   void quarantine(const ChunkRef& ref, std::string_view bytes);
 
   FileSystem& files_;
@@ -46,6 +48,9 @@ class SegmentReader {
   const UnsyncedChunks& unsynced_;
   CompactionSink& trouble_;
   WorkQueue<ReaderWork> requests_;
+  // They are closed after a second, so that no reader relies on an old check or keeps a deleted
+  // file.
+  std::map<std::filesystem::path, std::shared_ptr<const File>> lent_;
   std::thread thread_;
 };
 

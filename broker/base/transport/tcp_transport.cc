@@ -1,6 +1,7 @@
 #include "broker/base/transport/tcp_transport.h"
 
 #include <limits.h>
+#include <sys/sendfile.h>
 #include <sys/socket.h>
 
 #include <algorithm>
@@ -53,6 +54,20 @@ IoResult TcpTransport::write(std::span<const iovec> from) {
     if (errno == EINTR) continue;
     return would_block(errno) ? IoResult{IoStatus::kWantWrite, 0, {}} : broken(errno);
   }
+}
+
+std::size_t TcpTransport::write_file(std::span<const iovec> front, const FilePart& part) {
+  const auto taken = [](ssize_t result) {
+    return static_cast<std::size_t>(std::max<ssize_t>(result, 0));
+  };
+  msghdr message{};
+  message.msg_iov = const_cast<iovec*>(front.data());
+  message.msg_iovlen = front.size();
+  const std::size_t sent =
+      front.empty() ? 0 : taken(::sendmsg(fd(), &message, MSG_NOSIGNAL | MSG_MORE));
+  if (sent != total_size(front)) return sent;
+  auto offset = static_cast<off_t>(part.offset);
+  return sent + taken(::sendfile(fd(), part.descriptor, &offset, part.size));
 }
 
 void TcpTransport::shut_down() {

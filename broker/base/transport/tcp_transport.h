@@ -14,6 +14,9 @@ class TcpTransport final : public Transport {
   IoResult handshake() override { return {}; }
   IoResult read(std::span<char> into) override;
   IoResult write(std::span<const iovec> from) override;
+  bool takes_files() const override { return true; }
+  // REQUIRES: the process ignores SIGPIPE.
+  std::size_t write_file(std::span<const iovec> front, const FilePart& part) override;
   bool pending() const override { return false; }
   void shut_down() override;
   int fd() const override { return socket_.get(); }

@@ -54,6 +54,19 @@ class Transport {
   // least as many (they may lie at another address).
   virtual IoResult write(std::span<const iovec> from) = 0;
 
+  // Only a plain socket takes bytes from a file. Returns how many it has taken of `front` and then
+  // of
+  // the file. After 0, write() tells the reason.
+  struct FilePart {
+    int descriptor = -1;
+    std::uint64_t offset = 0;
+    std::size_t size = 0;
+  };
+  virtual bool takes_files() const { return false; }
+  virtual std::size_t write_file(std::span<const iovec> /*front*/, const FilePart& /*part*/) {
+    return 0;
+  }
+
   // Bytes that came in are held inside (TLS): read again without waiting, fd() may stay silent.
   virtual bool pending() const = 0;
 

@@ -40,8 +40,8 @@ MessageBuilder::MessageBuilder(std::string_view bytes, const Sizes& sizes, bool 
   std::memcpy(allocate(sizes, blind_size, persistent), bytes.data(), bytes.size());
 }
 
-MessageRef MessageBuilder::borrowing(std::shared_ptr<const void> owner, std::string_view bytes,
-                                     const Sizes& sizes, bool persistent) {
+MessageRef MessageBuilder::borrowing(std::shared_ptr<const FileOrigin> owner,
+                                     std::string_view bytes, const Sizes& sizes, bool persistent) {
   const std::size_t blind_size = bytes.size() - sizes.routing - sizes.header - sizes.body;
   MessageBuilder builder;
   new (builder.allocate(sizes, blind_size, persistent, true))

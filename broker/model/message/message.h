@@ -15,6 +15,8 @@
 
 namespace coney {
 
+struct FileOrigin;  // persistence/file/file_origin.h
+
 class Message {
  public:
   Message(const Message&) = delete;
@@ -43,6 +45,8 @@ class Message {
   std::size_t size() const {
     return sizeof *this + routing_size_ + header_size_ + body_size_ + blind_size_;
   }
+  // Is null unless the message borrows its bytes.
+  const FileOrigin* origin() const { return borrows_ ? loan()->owner.get() : nullptr; }
   bool persistent() const { return persistent_; }  // delivery_mode 2
   // Its header x-death is the broker's: it was dead-lettered since a client published it.
   bool has_died() const { return life_ != Life::kAsPublished; }
@@ -59,7 +63,7 @@ class Message {
   // Takes the place of the bytes.
   struct Loan {
     const char* data;
-    std::shared_ptr<const void> owner;
+    std::shared_ptr<const FileOrigin> owner;
   };
 
   char* own_data() { return reinterpret_cast<char*>(this + 1); }
@@ -138,7 +142,7 @@ class MessageBuilder {
   MessageBuilder(std::string_view bytes, const Sizes& sizes, bool persistent);
 
   // The same without a copy. `owner` keeps the bytes alive and unchanged.
-  static MessageRef borrowing(std::shared_ptr<const void> owner, std::string_view bytes,
+  static MessageRef borrowing(std::shared_ptr<const FileOrigin> owner, std::string_view bytes,
                               const Sizes& sizes, bool persistent);
 
   // Takes the place of a message whose bytes are only on disk. Nothing but the size of its body and

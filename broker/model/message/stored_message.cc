@@ -64,7 +64,8 @@ bool StoredMessage::is_of_later_version(std::string_view bytes) {
   return bytes.size() >= kPrefixSize && static_cast<unsigned char>(bytes[0]) > kStreamRun;
 }
 
-MessageRef StoredMessage::decode(std::string_view bytes, bool persistent, const Payload& whole) {
+MessageRef StoredMessage::decode(std::string_view bytes, bool persistent, const Payload& whole,
+                                 const FileOrigin* origin) {
   if (bytes.size() < kPrefixSize) return {};
   const char version = bytes[0];
   if (version < kAsPublished || version > kStreamRun) return {};
@@ -86,7 +87,7 @@ MessageRef StoredMessage::decode(std::string_view bytes, bool persistent, const 
   if (blind_copies.empty() == has_copies) return {};
   const MessageBuilder::Sizes sizes{routing_size, header_size, content->body_size};
   if (version == kStreamRun && whole && bytes.size() >= whole->size() / kMostLentFactor)
-    return MessageBuilder::borrowing(whole.owner(), bytes, sizes, persistent);
+    return MessageBuilder::borrowing({whole.owner(), origin}, bytes, sizes, persistent);
   MessageBuilder builder(bytes, sizes, persistent);
   const bool has_died =
       version != kAsPublished && version != kWithBlindCopies && version != kStreamRun;

@@ -32,7 +32,9 @@ class StoredMessage {
 
   // From prefix and data back to back, as a copy. Empty when the bytes are not a message.
   // A StreamRun that is a large part of `whole` borrows its bytes from there instead.
-  static MessageRef decode(std::string_view bytes, bool persistent, const Payload& whole = {});
+  // The owner of `whole` keeps `origin` alive too.
+  static MessageRef decode(std::string_view bytes, bool persistent, const Payload& whole = {},
+                           const FileOrigin* origin = nullptr);
   // Whether decode() fails because a newer program has written the bytes. They must be kept then.
   static bool is_of_later_version(std::string_view bytes);
   // As it comes back from the disk, whatever its delivery mode says.

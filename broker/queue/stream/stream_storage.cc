@@ -232,7 +232,7 @@ StreamPagePtr StreamStorage::keep_page(ChunkNumber number, const Stored& stored,
   ChunkEntry entry;
   for (ChunkReader reader = chunk->read(); reader.next(entry);) {
     if (!is_in(stored.lives, entry.position)) continue;
-    if (MessageRef message = StoredMessage::decode(entry.payload, true, whole)) {
+    if (MessageRef message = StoredMessage::decode(entry.payload, true, whole, &chunk->origin())) {
       page->messages.push_back(
           {entry.position, entry.facts.time, std::move(message), entry.facts.further});
     } else {

@@ -3,6 +3,7 @@
 #include <arpa/inet.h>
 #include <linux/tcp.h>
 #include <netdb.h>
+#include <sys/sendfile.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 #include <unistd.h>
@@ -153,6 +154,17 @@ ssize_t sendmsg(int fd, const msghdr* message, int flags) {
     bytes.append(static_cast<const char*>(piece.iov_base), piece.iov_len);
   }
   return transmit(fd, bytes, flags);
+}
+
+ssize_t sendfile(int to, int from, off_t* offset, size_t size) noexcept {
+  PASS_ON(sendfile, to, from, offset, size);
+  std::string bytes(size, '\0');
+  const ssize_t count = pread(from, bytes.data(), size, *offset);
+  if (count <= 0) return count;
+  bytes.resize(static_cast<std::size_t>(count));
+  const ssize_t sent = transmit(to, bytes, MSG_NOSIGNAL);
+  if (sent > 0) *offset += sent;
+  return sent;
 }
 
 int getsockname(int fd, sockaddr* address, socklen_t* size) noexcept {
