@@ -59,6 +59,6 @@ watched_by() { # watched_by PHASE
       echo persistence broker/{base/node_versions.h,cluster,model/message,protocols/mqtt/state,replication} \
         broker/queue/{storage,stream,wire} conformance/nodes/upgrade.py
       ;;
-    protocols-tsan) echo broker/{shard,queue/storage} ;;
+    protocols-tsan) echo broker/{base/shared,cluster,shard,queue/storage} ;;
   esac
 }

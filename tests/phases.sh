@@ -50,7 +50,7 @@ further_phases=(
   "nodes           the multi-node suites"
   "upgrade         a cluster of the last release is upgraded under load, and taken back"
   "nodes-asan      some multi-node suites and the logins under AddressSanitizer and UBSan"
-  "protocols-tsan  the quick suites of all protocols with 16 shards, under ThreadSanitizer"
+  "protocols-tsan  the quick suites of all protocols with 16 shards, and unequal nodes, under ThreadSanitizer"
   "tsan            unit and integration tests under ThreadSanitizer"
   "nodes-tsan      some multi-node suites and the logins under ThreadSanitizer"
   "pods            the container image under the operator's layout, the Helm chart and Compose"
@@ -266,7 +266,7 @@ phase_browser() {
 
 phase_cluster() {
   use gate coney-crash
-  python3 -B conformance/nodes/kills.py --only kill --faults 3
+  python3 -B conformance/nodes/kills.py --only kill --faults 3 --shards 2 4 6
 }
 
 # --- a feature -----------------------------------------------------------------------------------
@@ -430,8 +430,9 @@ phase_nodes-asan() {
 }
 
 phase_protocols-tsan() {
-  use tsan
+  use tsan coney-crash
   CONEY_SHARDS=16 sanitized quick_suites
+  sanitized python3 -B conformance/nodes/kills.py --only kill --faults 3 --shards 4 16 7
 }
 
 phase_tsan() {

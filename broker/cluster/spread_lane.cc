@@ -16,7 +16,7 @@ SpreadLane::SpreadLane(std::span<const std::unique_ptr<LinkThread>> threads,
 
 // The threads take turns. Messages that can still join a write stay with its thread.
 void SpreadLane::send(std::vector<Parcel> messages, bool may_write_here) {
-  constexpr std::size_t kLongestTurn = std::size_t{128} << 10;  // Bytes.
+  constexpr std::size_t kBytesOfTurn = std::size_t{128} << 10;
   constexpr std::size_t kNumber = sizeof(LaneReceiver::Number);
   const auto numbers = std::make_shared<char[]>(messages.size() * kNumber);
   std::size_t bytes = 0;
@@ -28,7 +28,7 @@ void SpreadLane::send(std::vector<Parcel> messages, bool may_write_here) {
   std::unique_lock lock(mutex_);
   for (std::size_t n = 0; n != messages.size(); ++n)
     encoding::store(numbers.get() + n * kNumber, next_++);
-  if (bytes_of_turn_ >= kLongestTurn || !threads_[turn_]->has_unwritten()) {
+  if (bytes_of_turn_ >= kBytesOfTurn || !threads_[turn_]->has_unwritten()) {
     turn_ = (turn_ + 1) % width();
     bytes_of_turn_ = 0;
   }

@@ -147,7 +147,7 @@ struct ChangeAudit::Description {
         catalog.find_topic_permission(key.user, key.vhost, key.exchange), after);
   }
   void policy(const auto& key, const PolicyPtr& after) {
-    const PolicyPtr* before = in(key.vhost).policies.list(key.is_operator).find(key.name);
+    const PolicyPtr* before = in(key.vhost).policies->list(key.is_operator).find(key.name);
     add({.kind = key.is_operator ? "operator_policy" : "policy",
          .vhost = key.vhost,
          .name = key.name},
@@ -155,7 +155,7 @@ struct ChangeAudit::Description {
   }
   void parameter(const auto& key, const Shared<ParameterRecord>& after) {
     add({.kind = "parameter", .vhost = key.vhost, .name = key.name},
-        value_or_null(in(key.vhost).parameters, {key.component, key.name}), after);
+        value_or_null(*in(key.vhost).parameters, {key.component, key.name}), after);
   }
   void global_parameter(const std::string& name, const Shared<GlobalParameterRecord>& after) {
     if (is_progress_parameter(name)) return;

@@ -281,7 +281,7 @@ std::optional<std::string> import_definitions(TopologyState& state,
 
 void mark_limits_as_emptied(TopologyState& state, const std::string& vhost, bool are_emptied) {
   const ParameterRecord mark{vhost, "vhost-limits", "limits", "[]"};
-  const auto& parameters = state.catalog().find_vhost(vhost)->parameters;
+  const auto& parameters = *state.catalog().find_vhost(vhost)->parameters;
   if (parameters.contains({mark.component, mark.name}) == are_emptied) return;
   if (are_emptied) return state.apply(ParameterPut{share(mark)});
   state.apply(ParameterRemoved{vhost, mark.component, mark.name});

@@ -153,6 +153,7 @@ def arguments():
     parser.add_argument("--messages", type=int, default=0, help="at least so many are confirmed")
     parser.add_argument("--seed", type=int, default=SEED, help="CONEY_SEED or 1 without it")
     parser.add_argument("--rate", type=int, default=20_000 // SLOWDOWN, help="messages/s at most")
+    parser.add_argument("--shards", type=int, nargs="+", default=[], help="of each node in turn")
     kinds = parser.add_mutually_exclusive_group()
     kinds.add_argument("--only", action="append", choices=FAULTS, help="this kind; repeatable")
     kinds.add_argument("--alone", action="store_true", help="a standalone node, which is only killed")
@@ -207,6 +208,8 @@ def main():
     network = Network.make(SIZE) if has_network in needs else None
     # The alarm would block the publishers before the disk is full.
     cluster = Alone() if chosen.alone else Cluster(settings=["disk_free_limit.absolute = 0"], network=network)
+    for node, shards in zip(cluster.nodes, chosen.shards, strict=False):
+        node.configure(f"shards = {shards}")
     try:
         with disk_for(cluster) if has_small_disk in needs else contextlib.nullcontext():
             complaints = judge(cluster, chosen)

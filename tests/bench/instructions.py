@@ -31,7 +31,8 @@ def start(binary: Path, load: Scenario, within: list[str]) -> Coney | Cluster:
 
 def count_instructions(binary: Path, load: Scenario, messages: int) -> int:
     with tempfile.TemporaryDirectory() as directory:
-        broker = start(binary, load, ["valgrind", "--tool=callgrind", f"--callgrind-out-file={directory}/%p"])
+        broker = start(binary, load, ["valgrind", "--tool=callgrind", "--fair-sched=yes",
+                                      f"--callgrind-out-file={directory}/%p"])
         nodes = broker.nodes if isinstance(broker, Cluster) else [broker]
         try:
             subprocess.run([BIN / "coney-bench", *bench_words(load, nodes), "--max-backlog", "5000",

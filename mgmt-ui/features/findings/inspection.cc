@@ -220,7 +220,7 @@ class Inspection : public std::enable_shared_from_this<Inspection> {
     const auto is_down = [this](const auto& node) { return outages_->is_down(node.first); };
     if (!outages_ || std::ranges::none_of(call_.catalog().nodes(), is_down)) return;
     std::size_t left = kMostDown;
-    for (const auto& [vhost, queue] : call_.directory.queues()) {
+    for (const auto& [vhost, queue, destination] : call_.directory.queues()) {
       if (queue->id.valid() || !outages_->is_down(queue->home) || !call_.sees(vhost->record->name))
         continue;
       found.push_back(of_down_queue(*queue->record, call_.catalog().node_name(queue->home)));

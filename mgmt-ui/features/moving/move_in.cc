@@ -64,7 +64,7 @@ Reply move_in(Call& call) {
   if (body->faults().any()) return bad_request(body->faults());
   Definitions shovels;
   json::array names;
-  for (const auto& [vhost, queue] : call.directory.queues(*call.vhost())) {
+  for (const auto& [vhost, queue, destination] : call.directory.queues(*call.vhost())) {
     if (!pattern->matches(queue->record->name) || !can_move_in(*vhost, *queue)) continue;
     if (names.size() == kMostNewShovels)
       return bad_request("the pattern matches more than 1000 queues");

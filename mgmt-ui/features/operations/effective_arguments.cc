@@ -36,7 +36,7 @@ Reply show_explanation(const Call& call, const Explanation& explanation) {
 Reply explain_queue(Call& call) {
   const CatalogQueue* queue = queue_of_path(call);
   if (!queue) return no_such_object();
-  return show_explanation(call, explain(*queue->record, call.vhost()->policies));
+  return show_explanation(call, explain(*queue->record, *call.vhost()->policies));
 }
 
 Reply explain_exchange(Call& call) {

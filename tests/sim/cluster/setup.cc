@@ -55,7 +55,7 @@ void add_node(World& world, Dice& dice, const std::string& text, bool has_skew) 
   Node& node = world.nodes.emplace_back(host, text, world.plan.storage);
   // Many shards take long to simulate, so only every fourth seed has them.
   node.shards =
-      world.plan.seed % 4 == 3 ? pick(dice, {4U, 4U, 7U, 16U}) : pick(dice, {1U, 2U, 2U, 3U});
+      world.plan.setup_seed % 4 == 3 ? pick(dice, {4U, 4U, 7U, 16U}) : pick(dice, {1U, 2U, 2U, 3U});
   if (has_skew) node.machine().set_skew(pick(dice, {-100, 100, 1000}));
   if (has_skew) node.machine().step_wall_clock(os::draw(dice, -50ms, 50ms));
   node.install(std::string(kFirstDefinitions));

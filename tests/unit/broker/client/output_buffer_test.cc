@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "persistence/file/file.h"
 #include "tests/support/seed.h"
 
 namespace coney {
@@ -44,6 +45,23 @@ TEST(OutputBuffer, StartsEmpty) {
   OutputBuffer buffer;
   EXPECT_TRUE(buffer.empty());
   EXPECT_EQ(entry_count(buffer), 0u);
+}
+
+TEST(OutputBuffer, ALargePieceIsFoundInItsFileWhileThatIsOpen) {
+  const std::string bytes(100'000, 'x');
+  std::shared_ptr<const File> file = *real_file_system().open("/dev/null", OpenMode::kRead);
+  const auto origin = std::make_shared<const FileOrigin>(FileOrigin{file, 7000, bytes.data()});
+  const MessageRef message = MessageBuilder::borrowing(origin, bytes, {2, 8, 99'990}, true);
+  OutputBuffer buffer;
+  buffer.append("head");
+  buffer.append_reference(message, message->body());
+  EXPECT_EQ(buffer.find_file_piece(64).index, 1U);
+  EXPECT_EQ(buffer.find_file_piece(64).offset, 7010U);
+  buffer.consume(104);
+  EXPECT_EQ(buffer.find_file_piece(64).index, 0U);
+  EXPECT_EQ(buffer.find_file_piece(64).offset, 7110U);
+  file.reset();
+  EXPECT_EQ(buffer.find_file_piece(64).file, nullptr);
 }
 
 TEST(OutputBuffer, SmallPiecesStandTogether) {
