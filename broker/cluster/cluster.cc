@@ -235,7 +235,7 @@ void Cluster::tell_all(const std::string& message) {
 }
 
 void Cluster::received(NodeNumber node, Lane lane, Payload message) {
-  if (lane == Lane::kMessages) return hand_to_shard(node, std::move(message));
+  if (lane == Lane::kMessages) return take_from_messages(node, std::move(message));
   const std::string_view rest = message->substr(1);
   switch (kind_of(*message)) {
     case LinkMessage::kAlarm:
@@ -243,7 +243,7 @@ void Cluster::received(NodeNumber node, Lane lane, Payload message) {
     case LinkMessage::kStopping:
       return handover_->announce_stop(node);
     case LinkMessage::kOvertakingBatch:
-      return hand_to_shard(node, message.part(rest));
+      return hand_to_shard({node, message.part(rest), nullptr});
     case LinkMessage::kConnectionCounts:
       if (auto counts = decode_counts(rest)) limits_->set_elsewhere(node, std::move(*counts));
       return;
@@ -257,19 +257,21 @@ void Cluster::received(NodeNumber node, Lane lane, Payload message) {
   }
 }
 
-// The second byte of a batch names the receiving shard.
-void Cluster::hand_to_shard(NodeNumber from, Payload batch) {
+void Cluster::take_from_messages(NodeNumber from, Payload batch) {
   if (batch->size() < 2) return;
   SharedMessagesReader& shared = shared_messages_[static_cast<std::size_t>(from)];
   if (batch->starts_with(kSharedMessagesMark)) return shared.receive(*batch);
   const char to = (*batch)[1];
   if (to == kForListener && listener_)
     return listener_->received(from, std::string(batch->substr(2)));
-  const auto shard = static_cast<std::uint8_t>(to);
-  if (shard >= shards_.size()) return;
-  std::vector<Mail> mail;
-  mail.emplace_back(PeerBatchMail{from, std::move(batch), shared.messages()});
-  shards_[shard]->deliver_mail(mail);
+  hand_to_shard({from, std::move(batch), shared.messages()});
+}
+
+// The second byte of a batch names the receiving shard.
+void Cluster::hand_to_shard(PeerBatchMail mail) {
+  if (mail.batch->size() < 2) return;
+  const auto shard = static_cast<std::uint8_t>((*mail.batch)[1]);
+  if (shard < shards_.size()) shards_[shard]->deliver_mail(std::move(mail));
 }
 
 // --- joining and leaving -------------------------------------------------------------------------

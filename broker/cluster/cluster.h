@@ -33,6 +33,7 @@ class Shard;
 class StreamAddresses;
 class Topology;
 struct ClusterContext;
+struct PeerBatchMail;
 struct PeerLinkMail;
 
 class Cluster final : public PeerLinks, public MeshEvents, public MetadataLinks {
@@ -125,7 +126,8 @@ class Cluster final : public PeerLinks, public MeshEvents, public MetadataLinks 
  private:
   Cluster(const Config& config, LinkSettings place, std::unique_ptr<MemberStore> store);
   void tell_shards(const PeerLinkMail& link);
-  void hand_to_shard(NodeNumber from, Payload batch);
+  void take_from_messages(NodeNumber from, Payload batch);
+  void hand_to_shard(PeerBatchMail mail);
   void tell_all(const std::string& message);    // REQUIRES: mutex_ is held
   void tell_stream_addresses(NodeNumber node);  // REQUIRES: mutex_ is held
   template <typename Told>
@@ -143,7 +145,7 @@ class Cluster final : public PeerLinks, public MeshEvents, public MetadataLinks 
   ConnectionLimits* limits_ = nullptr;
   StreamAddresses* stream_addresses_ = nullptr;
   ClusterVersion version_{*store_};
-  std::array<SharedMessagesReader, 256> shared_messages_;  // By node number, for MeshEvents.
+  std::array<SharedMessagesReader, 256> shared_messages_;  // By node number, for Lane::kMessages.
   std::unique_ptr<Mesh> mesh_;
   NodeListener* listener_ = nullptr;
   std::unique_ptr<MetadataLog> metadata_;
