@@ -80,11 +80,6 @@ bool LinkThread::add(const Receiver& lane, std::vector<Parcel> messages) {
   return outgoing_.size() == 1;
 }
 
-bool LinkThread::has_unwritten() {
-  const std::lock_guard lock(mutex_);
-  return !outgoing_.empty();
-}
-
 void LinkThread::write(bool may_write_here) {
   if (may_write_here) {
     const std::unique_lock lock(loop_mutex(), std::try_to_lock);

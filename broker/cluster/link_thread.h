@@ -30,7 +30,6 @@ class LinkThread final : private LinkOwner {
 
   // Returns true if write() has to follow.
   bool add(const Receiver& lane, std::vector<Parcel> messages);
-  bool has_unwritten();
   // With `may_write_here`, the caller does the work if this thread is idle.
   void write(bool may_write_here);
 

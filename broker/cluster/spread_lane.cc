@@ -14,12 +14,15 @@ SpreadLane::SpreadLane(std::span<const std::unique_ptr<LinkThread>> threads,
       added_(threads.size()),
       has_moved_(threads.size()) {}
 
-// The threads take turns. Messages that can still join a write stay with its thread.
+// The threads take turns while there is much work. A slow link stays with one connection, because
+// a lost packet of any connection in use holds up all of them.
 void SpreadLane::send(std::vector<Parcel> messages, bool may_write_here) {
   constexpr std::size_t kBytesOfTurn = std::size_t{128} << 10;
+  constexpr std::size_t kCostOfWrite = std::size_t{4} << 10;  // In bytes.
+  constexpr std::chrono::milliseconds kQuickTurn{50};
   constexpr std::size_t kNumber = sizeof(LaneReceiver::Number);
   const auto numbers = std::make_shared<char[]>(messages.size() * kNumber);
-  std::size_t bytes = 0;
+  std::size_t bytes = kCostOfWrite;
   for (std::size_t n = 0; n != messages.size(); ++n) {
     for (const Payload& piece : messages[n]) bytes += piece->size();
     messages[n].insert(messages[n].begin(),
@@ -28,8 +31,9 @@ void SpreadLane::send(std::vector<Parcel> messages, bool may_write_here) {
   std::unique_lock lock(mutex_);
   for (std::size_t n = 0; n != messages.size(); ++n)
     encoding::store(numbers.get() + n * kNumber, next_++);
-  if (bytes_of_turn_ >= kBytesOfTurn || !threads_[turn_]->has_unwritten()) {
-    turn_ = (turn_ + 1) % width();
+  if (bytes_of_turn_ >= kBytesOfTurn) {
+    const auto now = std::chrono::steady_clock::now();
+    if (now < std::exchange(turn_began_, now) + kQuickTurn) turn_ = (turn_ + 1) % width();
     bytes_of_turn_ = 0;
   }
   bytes_of_turn_ += bytes;

@@ -49,6 +49,7 @@ class SpreadLane {
   std::mutex mutex_;  // It guards the rest.
   LaneReceiver::Number next_ = 0;
   std::size_t turn_ = 0, bytes_of_turn_ = 0;
+  LaneReceiver::Time turn_began_{};
 };
 
 }  // namespace coney

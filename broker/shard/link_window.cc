@@ -5,6 +5,13 @@
 
 namespace coney {
 
+void LinkWindow::share_among(std::uint64_t shards) {
+  const std::uint64_t parts = std::clamp<std::uint64_t>(shards / 2, 1, 8);
+  *this = {};
+  size_ /= parts;
+  smallest_ /= parts;
+}
+
 bool LinkWindow::is_jammed(std::uint64_t now) const {
   constexpr std::uint64_t kMuch = 16 << 20, kLong = 2000;
   return sent_ - echoed_ > kMuch && !marks_.empty() && now > marks_.front().time + kLong;
@@ -17,7 +24,7 @@ std::uint64_t LinkWindow::mark(std::uint64_t now) {
 
 // Marks go to different shards, so an echo may overtake earlier ones.
 void LinkWindow::echo(std::uint64_t mark, std::uint64_t now) {
-  constexpr std::uint64_t kSmallest = 16 << 10, kLargestNearby = 2 << 20, kLargest = 8 << 20;
+  constexpr std::uint64_t kLargestNearby = 2 << 20, kLargest = 8 << 20;
   constexpr std::uint64_t kPerMillisecond = 128 << 10;  // A gigabit per second.
   constexpr std::uint64_t kPrompt = 100, kLate = 250;
   for (; !marks_.empty() && marks_.front().bytes <= mark; marks_.pop_front()) {
@@ -29,7 +36,7 @@ void LinkWindow::echo(std::uint64_t mark, std::uint64_t now) {
     const std::uint64_t own = sent_ - first.bytes, all = std::max(all_ - first.all, own);
     if (round_trip > fastest_ + kLate) size_ = std::max(size_, all - own) / 2;
     if (round_trip < fastest_ + kPrompt && first.was_busy) size_ += arrived;
-    size_ = std::clamp(size_, kSmallest,
+    size_ = std::clamp(size_, smallest_,
                        std::min(kLargest, kLargestNearby + fastest_ * kPerMillisecond));
   }
 }

@@ -11,6 +11,8 @@ namespace coney {
 
 class LinkWindow {
  public:
+  // So many shards each have a window on the link. Call it before the first add().
+  void share_among(std::uint64_t shards);
   std::uint64_t size() const { return size_; }
   bool is_open() const { return sent_ - echoed_ < size_; }
   // Much is under way, and has been for seconds.
@@ -29,7 +31,7 @@ class LinkWindow {
     bool was_busy = false;  // A window that is hardly used does not grow.
   };
 
-  std::uint64_t size_ = std::uint64_t{128} << 10;
+  std::uint64_t size_ = std::uint64_t{128} << 10, smallest_ = std::uint64_t{16} << 10;
   std::uint64_t all_ = 0, sent_ = 0, marked_ = 0, echoed_ = 0;  // Bytes since the link began.
   std::uint64_t fastest_ = UINT64_MAX;                          // The shortest round trip.
   Fifo<Mark> marks_;

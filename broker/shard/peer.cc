@@ -6,6 +6,7 @@
 #include "broker/base/log/log.h"
 #include "broker/queue/interfaces/queue.h"
 #include "broker/queue/storage/shard_storage.h"
+#include "broker/shard/server_context.h"
 #include "broker/shard/shard.h"
 #include "broker/shard/shard_connections.h"
 #include "broker/shard/shard_groups.h"
@@ -618,6 +619,7 @@ void Peer::connected(const PeerLinkMail& link) {
   reads_links_ = links_.versions().has(node_, link_version::kAmqp10);
   connected_ = true;
   shards_ = std::max(link.shards, 1u);
+  lane_.window().share_among(shard_.server().shards.size());
 }
 
 // Publishes in flight may or may not have arrived. They are nacked, and are not sent again.
