@@ -222,7 +222,7 @@ void Catalog::put(const PolicyRemoved& change) {
 void Catalog::put(const ParameterPut& change) {
   const ParameterRecord& record = *change.record;
   Vhost* vhost = edit_vhost(record.vhost);
-  if (vhost) vhost->parameters.edit()[{record.component, record.name}] = change.record;
+  if (vhost) vhost->parameters.edit().put({record.component, record.name}, change.record);
 }
 
 void Catalog::put(const ParameterRemoved& change) {
@@ -231,7 +231,7 @@ void Catalog::put(const ParameterRemoved& change) {
 }
 
 void Catalog::put(const GlobalParameterPut& change) {
-  global_parameters_.edit()[change.record->name] = change.record;
+  global_parameters_.edit().put(change.record->name, change.record);
 }
 
 StoredQueueId Catalog::stored_id(std::string_view vhost, std::string_view name,

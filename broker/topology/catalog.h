@@ -23,6 +23,7 @@
 
 #include "broker/base/ids.h"
 #include "broker/base/shared/shared_map.h"
+#include "broker/base/shared/shared_sorted_map.h"
 #include "broker/base/shared/shared_vector.h"
 #include "broker/model/auth/permission_pattern.h"
 #include "broker/model/auth/topic_pattern.h"
@@ -98,7 +99,7 @@ struct Vhost {
   TextMap<Shared<Exchange>> exchanges;  // with the default exchange under ""
   TextMap<Shared<CatalogQueue>> queues;
   Shared<VhostPolicies> policies = Shared<VhostPolicies>::make();
-  using Parameters = std::map<ParameterKey, std::shared_ptr<const ParameterRecord>>;
+  using Parameters = SharedSortedMap<ParameterKey, std::shared_ptr<const ParameterRecord>>;
   Shared<Parameters> parameters = Shared<Parameters>::make();
   // Queues with QueuePurpose::kState count for no limit, because no user has asked for them.
   std::size_t hidden_queues = 0;
@@ -156,7 +157,7 @@ class Catalog {
   const TextMap<Shared<Vhost>>& vhosts() const { return vhosts_; }
   const TextMap<User>& users() const { return users_; }
   using GlobalParameters =
-      std::map<std::string, std::shared_ptr<const GlobalParameterRecord>, std::less<>>;
+      SharedSortedMap<std::string, std::shared_ptr<const GlobalParameterRecord>>;
   const GlobalParameters& global_parameters() const { return *global_parameters_; }
   // Of the cluster; none: this one is on its own.
   using Nodes = std::map<NodeNumber, std::shared_ptr<const NodeRecord>>;

@@ -35,7 +35,9 @@ const TopicPattern::Compiled& TopicPattern::for_client(std::string_view client_i
   thread_local std::unordered_map<std::string, Compiled> kept;
   const std::string expression = expand_topic_pattern(per_client_, {username_, vhost_, client_id});
   if (auto found = kept.find(expression); found != kept.end()) return found->second;
-  if (kept.size() == kClientsKept) kept.clear();
+  if (kept.size() == kClientsKept) {
+    std::erase_if(kept, [n = 0](const auto& /*each*/) mutable { return ++n % 8 == 0; });
+  }
   return kept.emplace(expression, compile(expression)).first->second;
 }
 

@@ -13,7 +13,7 @@ namespace coney {
 
 class TopicPattern {
  public:
-  static constexpr std::size_t kClientsKept = 1024;
+  static constexpr std::size_t kClientsKept = 4096;
 
   TopicPattern() = default;  // It matches nothing.
                              // `known.client_id` is not looked at.

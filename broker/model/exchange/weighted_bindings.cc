@@ -1,7 +1,6 @@
 #include "broker/model/exchange/weighted_bindings.h"
 
 #include <algorithm>
-#include <boost/unordered/unordered_flat_set.hpp>
 
 namespace coney {
 
@@ -12,9 +11,12 @@ void WeightedBindings::add(std::string_view routing_key, const amqp::Table& argu
 
 void WeightedBindings::add_numbered(std::string_view routing_key, const amqp::Table&,
                                     DestinationIndex destination, BindingNumber number) {
-  shares_.edit(number) = {destination, weight_of(routing_key)};
+  const Share share{destination, weight_of(routing_key)};
+  table_ = number > last_ ? std::optional(table()) : std::nullopt;
+  renumbered_.reset();
+  if (table_) append(*table_, share);
+  shares_.edit(number) = share;
   last_ = std::max(last_, number);
-  ranges_.reset();
 }
 
 // The latest of equal bindings goes, so that the fewest keys move.
@@ -31,24 +33,35 @@ void WeightedBindings::remove(std::string_view routing_key, const amqp::Table& a
 
 void WeightedBindings::remove_numbered(std::string_view, const amqp::Table&, DestinationIndex,
                                        BindingNumber number) {
-  if (shares_.erase(number)) ranges_.reset();
+  if (!shares_.erase(number)) return;
+  table_.reset();
+  renumbered_.reset();
 }
 
 DestinationIndex WeightedBindings::owner_of(std::uint64_t bucket) const {
-  return std::ranges::upper_bound(ranges(), bucket, {}, &Range::end)->destination;
+  const SharedVector<Range>& ranges = table().ranges;
+  std::size_t low = 0;
+  for (std::size_t high = ranges.size() - 1; low != high;) {
+    const std::size_t middle = (low + high) / 2;
+    bucket < ranges[middle].end ? high = middle : low = middle + 1;
+  }
+  return ranges[low].destination;
 }
 
-const std::vector<WeightedBindings::Range>& WeightedBindings::ranges() const {
-  return ranges_.get([this] {
+void WeightedBindings::append(Table& to, const Share& share) const {
+  if (to.counted.contains(share.destination)) return;
+  if (counts_destinations_once()) to.counted.insert(share.destination);
+  to.ranges.push_back(
+      {share.destination, (to.ranges.empty() ? 0 : to.ranges.back().end) + share.weight});
+}
+
+const WeightedBindings::Table& WeightedBindings::table() const {
+  if (table_) return *table_;
+  return renumbered_.get([this] {
     std::vector<std::pair<BindingNumber, Share>> ordered(shares_.begin(), shares_.end());
     std::ranges::sort(ordered, {}, [](const auto& each) { return each.first; });
-    boost::unordered_flat_set<DestinationIndex> seen;
-    std::vector<Range> made;
-    std::uint64_t end = 0;
-    for (const auto& [number, share] : ordered) {
-      if (!counts_destinations_once() || seen.insert(share.destination).second)
-        made.push_back({share.destination, end += share.weight});
-    }
+    Table made;
+    for (const auto& [number, share] : ordered) append(made, share);
     return made;
   });
 }

@@ -1,12 +1,13 @@
 // The bindings of an exchange that chooses by their order. Each binding has as many buckets as its
-// weight. The first message after a change numbers the buckets, so a run of changes is cheap.
+// weight. After a removal, the buckets are numbered again only when they are needed.
 #pragma once
 
 #include <cstdint>
-#include <vector>
+#include <optional>
 
 #include "broker/base/shared/lazy.h"
 #include "broker/base/shared/shared_map.h"
+#include "broker/base/shared/shared_vector.h"
 #include "broker/model/exchange/binding_index.h"
 
 namespace coney {
@@ -25,7 +26,7 @@ class WeightedBindings : public BindingIndex {
 
  protected:
   // REQUIRES for both: !empty()
-  std::uint64_t bucket_count() const { return ranges().back().end; }
+  std::uint64_t bucket_count() const { return table().ranges.back().end; }
   DestinationIndex owner_of(std::uint64_t bucket) const;
 
  private:
@@ -39,14 +40,21 @@ class WeightedBindings : public BindingIndex {
     std::uint64_t end;
   };
 
+  struct Table {
+    SharedVector<Range> ranges;
+    SharedSet<DestinationIndex> counted;
+  };
+
   virtual std::uint64_t weight_of(std::string_view routing_key) const = 0;
   // Whether only the first binding of each destination has buckets.
   virtual bool counts_destinations_once() const = 0;
-  const std::vector<Range>& ranges() const;
+  void append(Table& to, const Share& share) const;
+  const Table& table() const;
 
   SharedMap<BindingNumber, Share> shares_;
   BindingNumber last_ = 0;
-  Lazy<std::vector<Range>> ranges_;
+  std::optional<Table> table_;  // Without it, renumbered_ counts.
+  Lazy<Table> renumbered_;
 };
 
 }  // namespace coney

@@ -7,6 +7,7 @@
 #include <thread>
 
 #include "broker/base/shared/shared_map.h"
+#include "broker/base/shared/shared_sorted_map.h"
 #include "broker/base/shared/shared_vector.h"
 #include "tests/support/seed.h"
 
@@ -20,6 +21,7 @@ struct CollidingHash {
 struct ContainerVersion {
   SharedMap<unsigned, std::string, CollidingHash> map;
   std::map<unsigned, std::string> map_model;
+  SharedSortedMap<unsigned, std::string> sorted;
   SharedVector<unsigned> vector;
   std::vector<unsigned> vector_model;
 
@@ -28,6 +30,7 @@ struct ContainerVersion {
     ASSERT_EQ(map.contains(key), map_model.contains(key));
     if (grows || vector.empty()) {
       map.edit(key) = map_model[key] = std::to_string(random());
+      sorted.put(key, map_model[key]);
       vector.push_back(key);
       vector_model.push_back(key);
       const std::size_t at = random() % vector.size();
@@ -35,6 +38,7 @@ struct ContainerVersion {
     } else {
       ASSERT_EQ(map.erase(key), map_model.erase(key) == 1);
       ASSERT_EQ(vector.back(), vector_model.back());
+      sorted.erase(key);
       vector.pop_back();
       vector_model.pop_back();
     }
@@ -42,6 +46,9 @@ struct ContainerVersion {
   void check() const {
     EXPECT_EQ(map.size(), map_model.size());
     EXPECT_EQ((std::map<unsigned, std::string>(map.begin(), map.end())), map_model);
+    std::vector<std::pair<unsigned, std::string>> entries;
+    for (const auto& entry : sorted) entries.push_back(entry);
+    EXPECT_EQ(entries, decltype(entries)(map_model.begin(), map_model.end()));
     std::vector<unsigned> values;
     vector.for_each([&values](unsigned value) { values.push_back(value); });
     EXPECT_EQ(values, vector_model);
