@@ -145,8 +145,10 @@ def bytes_after_restart():
             channel.basic_publish("", "q", bytes(2000), pika.BasicProperties(delivery_mode=2, headers=headers))
         until("the messages", lambda: ready(channel, "q") == 20_000)
         broker.restart_cleanly()
-        channel_of(broker).basic_get("q")
-        until("the count", lambda: 40e6 < broker.get("/coney/vhost-use")[0]["stored_bytes"] < 50e6)
+        channel = channel_of(broker)
+        channel.basic_get("q")
+        channel.basic_publish("", "q", bytes(10_000_000))  # The count from before basic.get must not pass.
+        until("the count", lambda: 50e6 < broker.get("/coney/vhost-use")[0]["stored_bytes"] < 60e6)
 
 
 @check("messages expire in queues that have left the memory, and in quiescent groups")
