@@ -29,7 +29,7 @@ class QueueMembersTest : public testing::Test {
     QueueRecord record{.vhost = "/", .name = "q", .type = type, .durable = true};
     record.arguments = std::move(arguments);
     const QueueType known = parse_queue_type(type).value_or(QueueType::kClassic);
-    const PolicyMatch policies = catalog_.find_vhost("/")->policies.match_queue("q", known);
+    const PolicyMatch policies = catalog_.find_vhost("/")->policies->match_queue("q", known);
     QueuePut put{.record = share(record), .stored_id = StoredQueueId(id)};
     put.settings = std::make_shared<const QueueSettings>(
         effective_settings(known, put.record->arguments, policies));

@@ -33,7 +33,7 @@ TEST(NewVhostRules, VhostThatMatchesGetsUsersLimitsAndPolicies) {
   EXPECT_TRUE(verify_password("secret", eve->record->password_hash, eve->record->hashing));
   EXPECT_EQ(eve->record->tags, std::vector<std::string>{"qa"});
   EXPECT_EQ(catalog.find_permission("eve", "qa.1")->read, "^r");
-  const auto policy = catalog.find_vhost("qa.1")->policies.list(true).find("short");
+  const auto policy = catalog.find_vhost("qa.1")->policies->list(true).find("short");
   ASSERT_TRUE(policy);
 }
 
@@ -44,7 +44,7 @@ TEST(NewVhostRules, OthersGetTheirOwn) {
   const Catalog& catalog = broker.sink.shard();
   EXPECT_EQ(catalog.find_vhost("production")->record->max_queues, 9);
   EXPECT_FALSE(catalog.find_user("eve"));
-  EXPECT_FALSE(catalog.find_vhost("production")->policies.list(true).find("short"));
+  EXPECT_FALSE(catalog.find_vhost("production")->policies->list(true).find("short"));
 }
 
 TEST(NewVhostRules, UserAndVhostThatExistKeepWhatTheyHave) {
