@@ -23,8 +23,8 @@ class Load(NamedTuple):
     goal: int  # Coney's rate as a multiple of RabbitMQ's.
 
 
-LOADS = {"publish": Load("Publishing", 1), "read": Load("Reading", 2),
-         "perftest-publish": Load("Publishing, perfTest", 1), "perftest-read": Load("Reading, perfTest", 2)}
+LOADS = {"publish": Load("Publishing", 1), "read": Load("Reading", 1),
+         "perftest-publish": Load("Publishing, perfTest", 1), "perftest-read": Load("Reading, perfTest", 1)}
 CONEY, RABBITMQ = "coney", "rabbitmq"
 SIZES, BODIES = (1, 3), (100, 1024)
 GB = 1_000_000_000

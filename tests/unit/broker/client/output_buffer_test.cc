@@ -11,6 +11,7 @@
 
 #include "persistence/file/file.h"
 #include "tests/support/seed.h"
+#include "tests/unit/persistence/temporary_directory.h"
 
 namespace coney {
 namespace {
@@ -49,7 +50,9 @@ TEST(OutputBuffer, StartsEmpty) {
 
 TEST(OutputBuffer, ALargePieceIsFoundInItsFileWhileThatIsOpen) {
   const std::string bytes(100'000, 'x');
-  std::shared_ptr<const File> file = *real_file_system().open("/dev/null", OpenMode::kRead);
+  const TemporaryDirectory directory;
+  std::shared_ptr<const File> file =
+      *real_file_system().open(directory / "segment", OpenMode::kCreate);
   const auto origin = std::make_shared<const FileOrigin>(FileOrigin{file, 7000, bytes.data()});
   const MessageRef message = MessageBuilder::borrowing(origin, bytes, {2, 8, 99'990}, true);
   OutputBuffer buffer;

@@ -19,16 +19,16 @@ TEST(ReplicaPlacement, AQueueKeepsItsFirstVotersUntilItHasHadALeader) {
   for (const char* name : {"a", "b", "c", "d"}) run(AddNode{name, MemberId{0x100}});
   state.apply(VhostPut{share(VhostRecord{.name = "/"})});
   run(DeclareQueue{{.vhost = "/", .name = "q", .type = "quorum", .durable = true}});
-  const CatalogQueue& queue = *state.catalog().find_vhost("/")->find_queue("q");
-  const MemberId leaving = queue.members.at(2);
+  const auto queue = [&state] { return state.catalog().find_vhost("/")->find_queue("q"); };
+  const MemberId leaving = queue()->members.at(2);
 
   run(RemoveNode{std::string(state.catalog().node_name(node_of(leaving)))});
-  EXPECT_EQ(queue.bootstrap_count, 3U);
+  EXPECT_EQ(queue()->bootstrap_count, 3U);
   EXPECT_TRUE(state.has_put_off_replicas());
 
-  state.bootstrapped_queues().add(queue.stored_id);
+  state.bootstrapped_queues().add(queue()->stored_id);
   run(CatchUp{});
-  EXPECT_NE(queue.members.at(2), leaving);
+  EXPECT_NE(queue()->members.at(2), leaving);
 }
 
 }  // namespace
