@@ -37,7 +37,7 @@ std::optional<ReplicaReport> LocalReplica::report() const {
 }
 
 void LocalReplica::make(std::uint64_t bootstrap_count) {
-  assert(!queue() && !former_);
+  assert(!queue() && !former_.queue);
   current_ = make_(settings_, {&links_, nodes_, bootstrap_count});
 }
 
@@ -79,7 +79,7 @@ void LocalReplica::join_if_wanted() {
 void LocalReplica::leave() {
   assert(replica() && until_resigned_ == 0);
   until_resigned_ = replica()->resign();
-  former_ = std::exchange(current_, {}).queue;
+  former_ = std::exchange(current_, {});
   left_at_ = proxy_.host().uptime();
   proxy_.journal().abandon_requests(proxy_.id());
 }
@@ -91,7 +91,7 @@ void LocalReplica::on_time() {
 
 void LocalReplica::retire() {
   if (queue()) queue()->retire();
-  if (std::exchange(until_resigned_, 0) != 0) former_->retire();
+  if (std::exchange(until_resigned_, 0) != 0) former_.queue->retire();
 }
 
 // ---- the disk ----
@@ -102,8 +102,10 @@ void LocalReplica::visit_tenants(const std::function<void(DiskTenant&)>& visit) 
 
 void LocalReplica::logged(bool durable) {
   if (queue()) return queue()->disk().logged(durable);
+  must_resign_again_ = until_resigned_ == 1 && !durable;
+  if (must_resign_again_) return proxy_.journal().retry_soon();
   if (until_resigned_ == 0 || --until_resigned_ != 0) return;
-  std::exchange(former_, nullptr)->retire();
+  std::exchange(former_, {}).queue->retire();
   proxy_.journal().abandon_requests(proxy_.id());
   join_if_wanted();
 }
@@ -121,6 +123,7 @@ void LocalReplica::chunk_read(QueueLevel level, ChunkNumber number,
 
 void LocalReplica::retry_disk() {
   if (queue()) queue()->disk().retry_disk();
+  if (std::exchange(must_resign_again_, false)) former_.replica->resign();
 }
 
 }  // namespace coney

@@ -63,7 +63,8 @@ class LocalReplica final : public StoredQueue {
   ReplicaQueue current_;
   // A discarded replica, until the log has its resignation. It must not outlive that, because it
   // would go on evicting, and its successor would take those chunks for its own.
-  std::unique_ptr<Queue> former_;
+  ReplicaQueue former_;
+  bool must_resign_again_ = false;        // The log has failed to store the resignation.
   std::optional<std::uint64_t> left_at_;  // Milliseconds of QueueHost::uptime().
   std::size_t until_resigned_ = 0;        // former_ is retired after this many answers of the log.
   bool is_ready_;

@@ -31,6 +31,7 @@ void PageCache::put(QueueId queue, ChunkNumber number, StreamPagePtr page) {
 }
 
 void PageCache::forget(QueueId queue) {
+  ++times_forgotten_;
   pages_.remove_if([&](const Held& held) {
     if (held.key.queue != queue) return false;
     bytes_ -= held.bytes;

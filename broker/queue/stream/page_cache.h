@@ -26,6 +26,7 @@ class PageCache {
   void put(QueueId queue, ChunkNumber number, StreamPagePtr page);
   // A new replica of the stream uses the same numbers for other pages.
   void forget(QueueId queue);
+  std::uint64_t times_forgotten() const { return times_forgotten_; }
   // What was not used since the last call goes.
   void age();
   void shrink_to(std::size_t bytes) {
@@ -55,7 +56,7 @@ class PageCache {
   std::list<Held> pages_;  // used last first
   std::unordered_map<Key, std::list<Held>::iterator, KeyHash> places_;
   std::size_t bytes_ = 0;
-  std::uint64_t age_ = 1;
+  std::uint64_t age_ = 1, times_forgotten_ = 0;
 };
 
 // Puts a PageCache under the node's budget.

@@ -17,7 +17,7 @@ StreamPagePtr RunPages::unpack(const StreamMessage& run) const {
       page->messages.push_back({offset, run.time, std::move(message)});
     ++offset;
   }
-  pages_.put(id_, number, page);
+  if (pages_.times_forgotten() <= caches_until_) pages_.put(id_, number, page);
   return page;
 }
 

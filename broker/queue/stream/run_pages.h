@@ -20,6 +20,12 @@ class RunPages {
   // The messages of the run at their offsets. Unpacking counts against QueueHost::may_scan(),
   // because a small run can hold very much.
   StreamPagePtr unpack(const StreamMessage& run) const;
+  // A copy that caches nothing once its stream may have been replaced.
+  RunPages for_later() const {
+    RunPages copy = *this;
+    copy.caches_until_ = pages_.times_forgotten();
+    return copy;
+  }
   // See unpacked_size_of().
   std::uint64_t unpacked_size(const Message& run) const;
 
@@ -27,6 +33,7 @@ class RunPages {
   QueueHost& host_;
   PageCache& pages_;
   QueueId id_;
+  std::uint64_t caches_until_ = UINT64_MAX;
   std::shared_ptr<const QueueRecord> record_;
 };
 

@@ -137,9 +137,10 @@ void browse_stored(StreamQueue& stream, const BrowseCall& call, const BrowseThen
 
 void browse_unpacked(StreamQueue& stream, const RunPages& runs, const BrowseCall& call,
                      BrowseThen then) {
-  browse_stored(stream, call, [call, runs, then = std::move(then)](BrowseSlice slice) {
-    then(without_runs(std::move(slice), call, runs));
-  });
+  browse_stored(stream, call,
+                [call, runs = runs.for_later(), then = std::move(then)](BrowseSlice slice) {
+                  then(without_runs(std::move(slice), call, runs));
+                });
 }
 
 }  // namespace coney

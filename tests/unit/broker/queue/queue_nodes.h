@@ -118,7 +118,7 @@ class Node {
   std::shared_ptr<QueueSettings> settings = std::make_shared<QueueSettings>();
   std::weak_ptr<const QueueSettings> newest_settings;  // Only the newest replica has them.
   std::unique_ptr<QueueProxy> queue;
-  bool is_up = true;
+  bool is_up = true, log_fails = false;
   PublishSequence published = 0;
 };
 
@@ -160,7 +160,7 @@ class QueueNodes : public testing::Test {
     const bool ends = std::exchange(node.host.turn_ends, false);
     if (ends) node.queue->end_turn();
     const bool logs = node.journal.submit();
-    if (logs) node.queue->disk().logged(true);
+    if (logs) node.queue->disk().logged(!node.log_fails);
     return ends || logs;
   }
   void wait(std::uint64_t milliseconds) {

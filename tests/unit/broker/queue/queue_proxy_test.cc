@@ -519,6 +519,18 @@ TEST_F(QueueProxyTest, ADiscardedReplicaIsGoneBeforeItsSuccessorCanWriteChunks) 
   EXPECT_TRUE(node(3).newest_settings.expired());
 }
 
+TEST_F(QueueProxyTest, ADiscardedReplicaStaysUntilItsResignationIsStored) {
+  node(3).log_fails = true;
+  for (std::size_t n = 1; n <= 3; ++n)
+    node(n).queue->change_nodes({test::member(1), test::member(2)}, 0);
+  wait(10'000);
+  EXPECT_FALSE(node(3).newest_settings.expired());
+  node(3).log_fails = false;
+  node(3).queue->disk().retry_disk();
+  run();
+  EXPECT_TRUE(node(3).newest_settings.expired());
+}
+
 TEST_F(QueueProxyTest, AFormerLeaderLeavesBrowsingToTheNextOne) {
   set_reachable(1, false);
   wait(4000);
