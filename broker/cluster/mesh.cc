@@ -434,9 +434,10 @@ void Mesh::Impl::link_received(Link& link, Payload message) {
   if (from.lane == kJoinLane) {
     return events_.asked(std::string(*message),
                          [this, to = link.weak_from_this()](std::string text) {
-                           asio::post(context_, [to, text = std::move(text)]() mutable {
-                             if (const auto asker = to.lock()) asker->send(std::move(text));
-                           });
+                           asio::post(context_, locked([to, text = std::move(text)]() mutable {
+                                        if (const auto asker = to.lock())
+                                          asker->send(std::move(text));
+                                      }));
                          });
   }
   const NodeNumber node = node_of(from.member);

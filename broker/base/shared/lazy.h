@@ -18,6 +18,7 @@ class Lazy {
   }
   ~Lazy() { reset(); }
 
+  bool is_known() const { return value_.load(std::memory_order_acquire) != nullptr; }
   const Value& get(const auto& compute) const {
     const Value* known = value_.load(std::memory_order_acquire);
     if (known) return *known;

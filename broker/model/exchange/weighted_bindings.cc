@@ -12,8 +12,10 @@ void WeightedBindings::add(std::string_view routing_key, const amqp::Table& argu
 void WeightedBindings::add_numbered(std::string_view routing_key, const amqp::Table&,
                                     DestinationIndex destination, BindingNumber number) {
   const Share share{destination, weight_of(routing_key)};
-  table_ = number > last_ ? std::optional(table()) : std::nullopt;
-  renumbered_.reset();
+  // A table that nobody has needed since a removal is not made now either.
+  const bool has_table = table_ || empty() || renumbered_->is_known();
+  table_ = has_table && number > last_ ? std::optional(table()) : std::nullopt;
+  renumbered_ = Shared<Lazy<Table>>::make();
   if (table_) append(*table_, share);
   shares_.edit(number) = share;
   last_ = std::max(last_, number);
@@ -35,7 +37,7 @@ void WeightedBindings::remove_numbered(std::string_view, const amqp::Table&, Des
                                        BindingNumber number) {
   if (!shares_.erase(number)) return;
   table_.reset();
-  renumbered_.reset();
+  renumbered_ = Shared<Lazy<Table>>::make();
 }
 
 DestinationIndex WeightedBindings::owner_of(std::uint64_t bucket) const {
@@ -57,7 +59,7 @@ void WeightedBindings::append(Table& to, const Share& share) const {
 
 const WeightedBindings::Table& WeightedBindings::table() const {
   if (table_) return *table_;
-  return renumbered_.get([this] {
+  return renumbered_->get([this] {
     std::vector<std::pair<BindingNumber, Share>> ordered(shares_.begin(), shares_.end());
     std::ranges::sort(ordered, {}, [](const auto& each) { return each.first; });
     Table made;

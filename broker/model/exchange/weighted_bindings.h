@@ -54,7 +54,7 @@ class WeightedBindings : public BindingIndex {
   SharedMap<BindingNumber, Share> shares_;
   BindingNumber last_ = 0;
   std::optional<Table> table_;  // Without it, renumbered_ counts.
-  Lazy<Table> renumbered_;
+  Shared<Lazy<Table>> renumbered_ = Shared<Lazy<Table>>::make();
 };
 
 }  // namespace coney

@@ -44,7 +44,7 @@ TEST_F(QueueSettingsOfState, ChangeInTheCatalog) {
   const CatalogQueue& queue = *state_.catalog().find_vhost("/")->find_queue("q");
   auto changed = std::make_shared<QueueSettings>(QueueSettings{.max_length = 3});
   state_.apply(QueueSettingsPut{"/", "q", queue.id, changed});
-  EXPECT_EQ(queue.settings, changed);
+  EXPECT_EQ(state_.catalog().find_vhost("/")->find_queue("q")->settings, changed);
 }
 
 }  // namespace
