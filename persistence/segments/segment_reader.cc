@@ -45,7 +45,8 @@ void SegmentReader::run() {
   const auto is_freed = [](const auto& chunk) { return chunk.expired(); };
   std::optional<std::chrono::steady_clock::time_point> look_at;
   for (bool stopping = false; !stopping;) {
-    auto taken = requests_.take(look_at);
+    auto taken = requests_.take(lent_.empty() ? look_at : lent_until_);
+    if (std::chrono::steady_clock::now() >= lent_until_) lent_.clear();
     stopping = taken.stopping;
     for (const ReadRequest& one : taken.work.reads) {
       auto chunk = read(one.ref);
@@ -55,9 +56,7 @@ void SegmentReader::run() {
     if (handed_out.empty()) continue;
     const auto now = std::chrono::steady_clock::now();
     if (look_at && now < *look_at) continue;
-    if (look_at) lent_.clear();
     if (std::erase_if(handed_out, is_freed) != 0) release_free_memory();
-    if (handed_out.empty()) lent_.clear();
     look_at = handed_out.empty() ? std::nullopt : std::optional(now + std::chrono::seconds(1));
   }
 }
@@ -86,10 +85,12 @@ StorageResult<std::shared_ptr<const Chunk>> SegmentReader::read(const ChunkRef& 
 
 std::weak_ptr<const File> SegmentReader::lend(const ChunkRef& ref) {
   constexpr std::size_t kMostFiles = 32;
+  constexpr std::chrono::milliseconds kLoan{50};
   if (!lent_.contains(ref.file->path())) {
     auto file = files_.open(ref.file->path(), OpenMode::kRead);
     if (!file) return {};
     if (lent_.size() == kMostFiles) lent_.clear();
+    if (lent_.empty()) lent_until_ = std::chrono::steady_clock::now() + kLoan;
     lent_[ref.file->path()] = std::move(*file);
   }
   return lent_[ref.file->path()];

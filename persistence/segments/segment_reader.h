@@ -48,9 +48,10 @@ class SegmentReader {
   const UnsyncedChunks& unsynced_;
   CompactionSink& trouble_;
   WorkQueue<ReaderWork> requests_;
-  // They are closed after a second, so that no reader relies on an old check or keeps a deleted
+  // They are closed after a moment, so that no reader relies on an old check or keeps a deleted
   // file.
   std::map<std::filesystem::path, std::shared_ptr<const File>> lent_;
+  std::chrono::steady_clock::time_point lent_until_{};
   std::thread thread_;
 };
 
