@@ -94,7 +94,7 @@ class Node {
                                          std::move(in_use));
   }
   ReplicaQueue make_replica(QueueSettingsPtr its, ReplicaPlacement where) {
-    newest_settings = its = std::make_shared<QueueSettings>(*its);
+    newest_settings = its = QueueSettingsPtr(std::make_shared<QueueSettingsPtr>(its), its.get());
     if (its->type == QueueType::kStream) {
       auto stream = std::make_unique<StreamQueue>(host, journal, pages, kQueue, queue_record("q"),
                                                   std::move(its), kStored, std::move(where));
@@ -116,7 +116,7 @@ class Node {
   Links links;
   ReplicaPlacement place;
   std::shared_ptr<QueueSettings> settings = std::make_shared<QueueSettings>();
-  std::weak_ptr<const QueueSettings> newest_settings;  // Only the newest replica has them.
+  std::weak_ptr<const QueueSettings> newest_settings;  // It expires with the newest replica.
   std::unique_ptr<QueueProxy> queue;
   bool is_up = true, log_fails = false;
   PublishSequence published = 0;
