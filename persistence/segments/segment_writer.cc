@@ -170,11 +170,7 @@ void SegmentWriter::answer(std::span<const SyncRequest> requests) {
   if (requests.empty()) return;
   sync_open();
   for (const SyncRequest& one : requests) {
-    // Two files that were given up must not wait for each other. remove() still keeps each of them
-    // until both are empty.
-    const bool may_release = one.moved_from && given_up_.contains(one.moved_from);
-    one.sink->segments_synced(
-        one.cookie, may_release ? StorageResult<void>() : everything_synced(one.moved_from));
+    one.sink->segments_synced(one.cookie, everything_synced(one.moved_from));
   }
 }
 
@@ -329,13 +325,7 @@ void SegmentWriter::forget(const FilePtr& file) {
   given_up_count_.store(given_up_.size(), std::memory_order_relaxed);
 }
 
-// A file that was given up waits for no other offer, because those cannot end before it is empty.
 void SegmentWriter::offer_some() {
-  for (const FilePtr& file : std::vector(candidates_.begin(), candidates_.end())) {
-    if (!given_up_.contains(file)) continue;
-    std::erase(candidates_, file);
-    if (file->live_bytes() != 0) offer(file);
-  }
   while (offers_.size() < SegmentStore::kMostOffers && !candidates_.empty()) {
     const FilePtr file = candidates_.front();
     if (!offers_.empty() && !room_.allows_compaction(*file)) return;

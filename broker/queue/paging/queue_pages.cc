@@ -424,8 +424,7 @@ void QueuePages::written(ChunkNumber number, StorageResult<ChunkRef> place) {
     return;
   }
   // Those that left since the copy was made are still counted in it.
-  if (const QueueChunk::File first = at->chunk.old_file(); at->chunk.written(place)) {
-    leave_behind(first);
+  if (at->chunk.written(place)) {
     at->count = at->copied;
     at->has_transient = at->copy_has_transient;
   }
