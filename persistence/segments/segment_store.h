@@ -66,7 +66,8 @@ class CompactionSink {
  public:
   virtual ~CompactionSink() = default;
   // Write what is alive in these chunks to new ones, then release the old. Every offer is ended by
-  // SegmentStore::compaction_ended. Of each stream at most kMostOffers are open at a time.
+  // SegmentStore::compaction_ended. Of each stream at most kMostOffers are open at a time,
+  // and as many for files that were given up.
   virtual void compact(std::shared_ptr<SegmentFile> file, std::vector<StoredChunk> chunks) = 0;
   // Something failed that is nobody's request: for the log.
   virtual void trouble(const StorageError& error) = 0;
@@ -120,7 +121,7 @@ class SegmentStore {
   void read(const ChunkRef& ref, SegmentSink& sink, SegmentCookie cookie);
   // Any thread. See SegmentSink::segments_synced. Whoever moves the rest of a file elsewhere and
   // wants to release it only when that is synced says which it is: whether that file itself could
-  // be synced does not matter then.
+  // be synced does not matter then. A file that was given up may always be released.
   void sync(SegmentSink& sink, SegmentCookie cookie,
             std::shared_ptr<SegmentFile> moved_from = nullptr);
   // Any thread. The offer of this file is done with, whatever could be moved. If the file is still

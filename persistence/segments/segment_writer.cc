@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <string>
+#include <utility>
 
 #include "persistence/segments/segment_directory.h"
 #include "persistence/thread_name.h"
@@ -170,7 +171,11 @@ void SegmentWriter::answer(std::span<const SyncRequest> requests) {
   if (requests.empty()) return;
   sync_open();
   for (const SyncRequest& one : requests) {
-    one.sink->segments_synced(one.cookie, everything_synced(one.moved_from));
+    // Two files that were given up must not wait for each other. remove() still keeps each of them
+    // until both are empty.
+    const bool may_release = one.moved_from && given_up_.contains(one.moved_from);
+    one.sink->segments_synced(
+        one.cookie, may_release ? StorageResult<void>() : everything_synced(one.moved_from));
   }
 }
 
@@ -236,6 +241,8 @@ void SegmentWriter::give_up(OpenSegment& segment, const StorageError& error) {
   context_.compaction.trouble(error);
   given_up_.emplace(segment.file(), segment.take_directory());
   given_up_count_.store(given_up_.size(), std::memory_order_relaxed);
+  // While syncs keep failing, each move only makes another such file.
+  if (given_up_.size() > 1) return try_again(segment.file());
   changed_.push_back(segment.file());
 }
 
@@ -325,7 +332,21 @@ void SegmentWriter::forget(const FilePtr& file) {
   given_up_count_.store(given_up_.size(), std::memory_order_relaxed);
 }
 
+// Files that were given up have offers of their own, because no other offer can end before they are
+// empty.
+void SegmentWriter::offer_given_up() {
+  const auto is_given_up = [this](const FilePtr& file) { return given_up_.contains(file); };
+  while (std::cmp_less(std::ranges::count_if(offers_, is_given_up), SegmentStore::kMostOffers)) {
+    const auto next = std::ranges::find_if(candidates_, is_given_up);
+    if (next == candidates_.end()) return;
+    const FilePtr file = *next;
+    candidates_.erase(next);
+    if (file->live_bytes() != 0) offer(file);
+  }
+}
+
 void SegmentWriter::offer_some() {
+  if (!given_up_.empty()) offer_given_up();
   while (offers_.size() < SegmentStore::kMostOffers && !candidates_.empty()) {
     const FilePtr file = candidates_.front();
     if (!offers_.empty() && !room_.allows_compaction(*file)) return;

@@ -123,6 +123,7 @@ class SegmentWriter {
   void finish_removals();
   void forget(const FilePtr& file);
   void offer_some();
+  void offer_given_up();
   void offer(const FilePtr& file);
   StorageResult<SegmentDirectory> directory_of(const FilePtr& file);
   void end_offer(const FilePtr& file);

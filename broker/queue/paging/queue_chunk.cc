@@ -9,6 +9,9 @@ bool QueueChunk::written(const StorageResult<ChunkRef>& place) {
   if (move_ == Move::kWriting) {
     move_ = Move::kNone;
     if (!place) return false;
+    // A copy moves on before left() if its file could not be synced. The store then keeps all
+    // files.
+    old_place_.release_rest();
     old_place_ = std::exchange(place_, LiveChunk(*place));
     return true;
   }

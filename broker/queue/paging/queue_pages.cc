@@ -424,7 +424,8 @@ void QueuePages::written(ChunkNumber number, StorageResult<ChunkRef> place) {
     return;
   }
   // Those that left since the copy was made are still counted in it.
-  if (at->chunk.written(place)) {
+  if (const QueueChunk::File first = at->chunk.old_file(); at->chunk.written(place)) {
+    leave_behind(first);
     at->count = at->copied;
     at->has_transient = at->copy_has_transient;
   }

@@ -7,6 +7,7 @@
 #include <map>
 #include <set>
 #include <utility>
+#include <vector>
 
 #include "tests/unit/persistence/segments/segment_fixture.h"
 
@@ -65,13 +66,15 @@ class ChunkOwner {
     return true;
   }
 
-  // Moves what is alive in the files that are offered.
+  // Moves what is alive in the files that are offered now. While syncs fail, more offers follow.
   void serve_offers() {
-    while (auto offer = fixture_.compaction.offer_if_any()) {
+    std::vector<std::shared_ptr<SegmentFile>> files;
+    while (auto offer = fixture_.compaction.offer_if_any()) files.push_back(offer->file);
+    for (const auto& file : files) {
       for (auto& [first, owned] : chunks_) {
-        if (owned.chunk.ref().file == offer->file) move(first, owned);
+        if (owned.chunk.ref().file == file) move(first, owned);
       }
-      fixture_.store().compaction_ended(offer->file);
+      fixture_.store().compaction_ended(file);
     }
   }
 

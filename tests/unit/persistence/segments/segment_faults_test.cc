@@ -158,6 +158,37 @@ TEST_F(SegmentFaults, WhoEmptiesAFileThatWasGivenUpCanWaitForTheSyncOfWhatWasMov
   EXPECT_TRUE(fixture.sync());
 }
 
+TEST_F(SegmentFaults, FilesThatWereGivenUpDoNotWaitForEachOther) {
+  std::vector<ChunkRef> chunks;
+  for (std::size_t n = 0; n < SegmentStore::kMostOffers; ++n) {
+    chunks.push_back(*fixture.write(test_chunk(ChunkOwner::kQueue, 100 * n)));
+    disk.fail_once(disk.operations());
+    ASSERT_FALSE(fixture.sync());
+    ASSERT_EQ(fixture.compaction.offer().file, chunks.back().file);
+  }
+  for (const ChunkRef& chunk : chunks) {
+    EXPECT_TRUE(fixture.sync(chunk.file));
+    EXPECT_FALSE(chunks.front().file->gone());
+    LiveChunk(chunk).release_rest();
+  }
+  EXPECT_TRUE(fixture.sync());
+}
+
+TEST_F(SegmentFaults, AFileThatWasGivenUpIsOfferedWhileOtherOffersWaitForIt) {
+  for (std::size_t n = 0; n <= SegmentStore::kMostOffers; ++n) ASSERT_TRUE(owner.write(420));
+  ASSERT_TRUE(owner.sync());
+  auto next = owner.chunks().begin();
+  for (std::size_t n = 0; n < SegmentStore::kMostOffers; ++n) {
+    const ChunkRef sparse = (next++)->second.chunk.ref();
+    sparse.file->release(sparse.length - 1);
+    ASSERT_EQ(fixture.compaction.offer().file, sparse.file);
+  }
+  const ChunkRef copy = *fixture.write(test_chunk(ChunkOwner::kQueue, 1000));
+  disk.fail_once(disk.operations());
+  ASSERT_FALSE(fixture.sync());
+  EXPECT_EQ(fixture.compaction.offer().file, copy.file);
+}
+
 TEST_F(SegmentFaults, WhenNothingIsSyncedAnyMoreWritesFailBeforeMemoryIsFull) {
   disk.fail_syncs();
   unsigned written = 0;
