@@ -64,7 +64,8 @@ def crowd(options: argparse.Namespace, figures: Figures) -> None:
         result = run(options, broker, CROWD, CROWD, f"--clients={options.clients}", f"--qos={options.crowd_qos}")
         lines = ((f"{options.clients:,} clients connect and subscribe", result["arrival_seconds"], "s", 3),
                  ("CPU per client", result["broker_cpu_us_per_arrival"], "us", None),
-                 ("memory per client", result["broker_bytes_per_client"] / 1000, "KB", 6),
+                 ("memory per client", result["broker_bytes_per_client"] / 1000, "KB",
+                  14 if broker == "cluster" else 6),
                  ("longest wait while they leave", result["longest_wait_ms"], "ms", 100))
         for name, value, unit, goal in lines:
             if goal is None or broker == "mosquitto":

@@ -18,13 +18,8 @@ from stream_brokers import Nodes
 from stream_clients import Result, Stream, built_perftest, perftest_publish, perftest_read
 
 
-class Load(NamedTuple):
-    title: str
-    goal: int  # Coney's rate as a multiple of RabbitMQ's.
-
-
-LOADS = {"publish": Load("Publishing", 1), "read": Load("Reading", 1),
-         "perftest-publish": Load("Publishing, perfTest", 1), "perftest-read": Load("Reading, perfTest", 1)}
+LOADS = {"publish": "Publishing", "read": "Reading",
+         "perftest-publish": "Publishing, perfTest", "perftest-read": "Reading, perfTest"}
 CONEY, RABBITMQ = "coney", "rabbitmq"
 SIZES, BODIES = (1, 3), (100, 1024)
 GB = 1_000_000_000
@@ -34,6 +29,10 @@ class Row(NamedTuple):
     load: str
     nodes: int
     body: int
+
+    def goal(self) -> float:
+        """Returns the wanted rate as a multiple of RabbitMQ's."""
+        return 1.2 if self == ("publish", 3, 1024) else 1
 
 
 def add_options(parser: argparse.ArgumentParser) -> None:
@@ -130,23 +129,23 @@ class Comparison:
 
     def show(self, figures: Figures, size: int, body: int) -> None:
         figures.part = f"{_nodes(size)}, {body} B: "
-        for name, load in LOADS.items():
+        for name in LOADS:
             results = self.results.get(Row(name, size, body), {})
             for broker, result in results.items():
                 figures.add(f"{name}, {broker}: messages", result.rate, "/s or more" if result.is_lower_bound else "/s")
                 figures.add(f"{name}, {broker}: CPU per message", result.broker_cpu, "us")
                 figures.add(f"{name}, {broker}: the client's CPU", result.client_cpu, "us")
             if ratio := _ratio(results):
-                figures.above(f"{name}, {CONEY} : {RABBITMQ}", ratio, "x", load.goal)
+                figures.above(f"{name}, {CONEY} : {RABBITMQ}", ratio, "x", Row(name, size, body).goal())
 
     def table(self) -> str:
         lines = [["Load", "Nodes", "Body", self.titles[CONEY], self.titles[RABBITMQ], "Ratio", "Goal"]]
         for row in sorted(self.results, key=lambda row: (list(LOADS).index(row.load), row)):
-            results, load = self.results[row], LOADS[row.load]
+            results, goal = self.results[row], row.goal()
             ratio = _ratio(results)
-            lines.append([load.title, str(row.nodes), f"{row.body:,} B", _cell(results.get(CONEY)),
+            lines.append([LOADS[row.load], str(row.nodes), f"{row.body:,} B", _cell(results.get(CONEY)),
                           _cell(results.get(RABBITMQ)), f"{ratio:.2f}" if ratio else "",
-                          f"{load.goal}, {'met' if ratio >= load.goal else 'missed'}" if ratio else str(load.goal)])
+                          f"{goal}, {'met' if ratio >= goal else 'missed'}" if ratio else str(goal)])
         head, *rows = [f"| {' | '.join(line)} |" for line in lines]
         return "\n".join([head, "|---|--:|--:|--:|--:|--:|---|", *rows])
 
