@@ -46,6 +46,8 @@ class SegmentFile : public std::enable_shared_from_this<SegmentFile> {
   // It was removed, for good: no chunk of it will be found at a start, not even a dead one. Until
   // then the log has to know what is dead in it. Any thread.
   bool gone() const { return gone_.load(std::memory_order_acquire); }
+  // Its sync has failed, so a restart may not find its chunks. Any thread.
+  bool given_up() const { return given_up_.load(std::memory_order_acquire); }
 
   // --- for the store and the scan ----------------------------------------------------------------
 
@@ -53,6 +55,7 @@ class SegmentFile : public std::enable_shared_from_this<SegmentFile> {
   void add(std::uint64_t bytes);
   void set_disk_bytes(std::uint64_t bytes) { disk_bytes_.store(bytes, std::memory_order_release); }
   void set_gone() { gone_.store(true, std::memory_order_release); }
+  void set_given_up() { given_up_.store(true, std::memory_order_release); }
   // REQUIRES: called once, before other threads release.
   void watch(std::shared_ptr<SegmentWatch> watch) { watch_ = std::move(watch); }
 
@@ -65,6 +68,7 @@ class SegmentFile : public std::enable_shared_from_this<SegmentFile> {
   std::atomic<std::uint64_t> chunk_bytes_{0};
   std::atomic<std::uint64_t> disk_bytes_{0};
   std::atomic<bool> gone_{false};
+  std::atomic<bool> given_up_{false};
 };
 
 // Where a chunk is.

@@ -56,6 +56,8 @@ bool SegmentRoom::is_copy(const ChunkHeader& chunk) const {
 
 bool SegmentRoom::allows_compaction(const SegmentFile& file) const {
   std::uint64_t bytes = file.live_bytes();
+  // The running compactions wait for such a file, so it must not wait for them.
+  if (file.given_up()) return !reserve_ || reserve_->allows(DiskUse::kCleaning, bytes);
   for (const auto& [number, source] : compactions_) bytes += source.live_bytes;
   // Only one compaction at a time uses the reserve.
   const DiskUse use = compactions_.empty() ? DiskUse::kCleaning : DiskUse::kMessages;

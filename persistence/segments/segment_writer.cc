@@ -173,7 +173,7 @@ void SegmentWriter::answer(std::span<const SyncRequest> requests) {
   for (const SyncRequest& one : requests) {
     // Two files that were given up must not wait for each other. remove() still keeps each of them
     // until both are empty.
-    const bool may_release = one.moved_from && given_up_.contains(one.moved_from);
+    const bool may_release = one.moved_from && one.moved_from->given_up();
     one.sink->segments_synced(
         one.cookie, may_release ? StorageResult<void>() : everything_synced(one.moved_from));
   }
@@ -239,6 +239,10 @@ bool SegmentWriter::close_segment(OpenSegment& segment) {
 
 void SegmentWriter::give_up(OpenSegment& segment, const StorageError& error) {
   context_.compaction.trouble(error);
+  // Each refused write leaves such a file. The inventory does not have it, so it needs no sync.
+  const bool is_unused = !segment.named && segment.file()->chunk_bytes() == 0;
+  if (is_unused && context_.files.remove(segment.file()->path())) return forget(segment.file());
+  segment.file()->set_given_up();
   given_up_.emplace(segment.file(), segment.take_directory());
   given_up_count_.store(given_up_.size(), std::memory_order_relaxed);
   // While syncs keep failing, each move only makes another such file.
@@ -278,7 +282,7 @@ void SegmentWriter::consider(const FilePtr& file) {
   if (is_open(file) || !table_.has(file)) return;
   if (file->live_bytes() == 0) {
     remove(file);
-  } else if (file->sparse() || given_up_.contains(file)) {
+  } else if (file->sparse() || file->given_up()) {
     const bool known = offers_.contains(file) ||
                        std::find(candidates_.begin(), candidates_.end(), file) != candidates_.end();
     if (!known) candidates_.push_back(file);
@@ -335,7 +339,7 @@ void SegmentWriter::forget(const FilePtr& file) {
 // Files that were given up have offers of their own, because no other offer can end before they are
 // empty.
 void SegmentWriter::offer_given_up() {
-  const auto is_given_up = [this](const FilePtr& file) { return given_up_.contains(file); };
+  const auto is_given_up = [](const FilePtr& file) { return file->given_up(); };
   while (std::cmp_less(std::ranges::count_if(offers_, is_given_up), SegmentStore::kMostOffers)) {
     const auto next = std::ranges::find_if(candidates_, is_given_up);
     if (next == candidates_.end()) return;

@@ -60,7 +60,8 @@ class QueueChunk {
   // ChunkEntry, and may change its facts. Returns null if no message is live, and the chunk stays.
   template <typename Lives>
   Bytes copy(const Chunk& chunk, Lives&& lives);
-  // The new place is synced to disk. Returns true if the chunk's former place was in `file`.
+  // The new place is synced to disk, or both files were given up. Returns true if the chunk's
+  // former place was in `file`.
   bool left(const File& file);
 
   // ---- space ----

@@ -518,7 +518,10 @@ void QueuePages::write_copy(Page& page, const Chunk& chunk) {
 }
 
 bool QueuePages::has_unkept_messages() {
-  const auto is_due = [](const Page& page) { return page.has_transient || page.chunk.is_moving(); };
+  const auto is_due = [](const Page& page) {
+    const ChunkRef& place = page.chunk.place();
+    return page.has_transient || page.chunk.is_moving() || (place && place.file->given_up());
+  };
   keeps_transient_ = keeps_transient_ && std::any_of(chunks_.begin(), chunks_.end(), is_due);
   return keeps_transient_;
 }

@@ -201,6 +201,15 @@ TEST_F(SegmentFaults, WhenNothingIsSyncedAnyMoreWritesFailBeforeMemoryIsFull) {
   EXPECT_TRUE(owner.write());
 }
 
+TEST_F(SegmentFaults, RefusedWritesLeaveNoEmptyFilesWhileSyncsFail) {
+  disk.fail_syncs();
+  unsigned refused = 0;
+  while (refused < 50) refused += owner.write(1000) ? 0 : 1;
+  const std::filesystem::path directory =
+      owner.chunks().begin()->second.chunk.ref().file->path().parent_path();
+  EXPECT_TRUE(await([&] { return disk.list(directory)->size() <= owner.chunks().size(); }));
+}
+
 // A message that is moved is on the disk in its new place before the old one is taken away.
 TEST_F(SegmentFaults, AFileIsNotRemovedBeforeWhatWasMovedIsSynced) {
   ASSERT_TRUE(owner.write(420));  // fills a file
