@@ -150,8 +150,12 @@ StorageResult<void> SegmentWriter::make_active() {
 
 // When much could not be synced, nothing more is taken before a sync of the empty file has shown
 // that the disk does it again: so memory stays bounded, and what was given up can be moved.
+// On a low disk, one failed sync is enough, because each futile copy uses up more of the reserve.
 StorageResult<void> SegmentWriter::prove_disk() {
-  if (unsynced_.bytes() < context_.options.most_unsynced) return {};
+  const SegmentOptions& options = context_.options;
+  const bool risks_reserve = !given_up_.empty() && !active_->named && options.reserve &&
+                             !options.reserve->allows(DiskUse::kMessages, options.most_unsynced);
+  if (!risks_reserve && unsynced_.bytes() < options.most_unsynced) return {};
   auto synced = sync_segment(*active_);
   if (!synced) {
     give_up(*active_, synced.error());
