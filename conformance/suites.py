@@ -193,7 +193,7 @@ SUITES = (
           (("/usr/bin/python3", "check.py"),), needs=("/usr/lib/python3/dist-packages/proton:python3-qpid-proton",),
           own_brokers=True),
     Suite("guards", "what one client can cost: limits, pressure, and the growth of work and memory",
-          (("/usr/bin/python3", "check.py", "--quick"), ("/usr/bin/python3", "check.py", "--slow")), own_brokers=True,
+          tuple(("/usr/bin/python3", "check.py", part) for part in ("--quick", "pressure", "growth")), own_brokers=True,
           needs=("/usr/lib/python3/dist-packages/proton:python3-qpid-proton", "valgrind:valgrind")),
     Suite("rhea", "AMQP 1.0: rhea for Node.js", (("node", "check.js"),), INSTALL_NODE,
           ("package.json", "package-lock.json"), ("node:nodejs", "npm:npm"), NODE, needs_rabbitmq_4=True),

@@ -338,7 +338,8 @@ phase_crash-long() {
 
 phase_guards() {
   use release
-  suites guards --script=--slow
+  suites guards --script=pressure
+  CONEY_SLOWDOWN=5 suites guards --script=growth  # Callgrind runs only one thread at a time.
 }
 
 phase_clients() {
