@@ -17,7 +17,6 @@ from storage_broker import BIN, Figures, forget_pages
 from stream_brokers import Nodes
 from stream_clients import Result, Stream, built_perftest, perftest_publish, perftest_read
 
-
 LOADS = {"publish": "Publishing", "read": "Reading",
          "perftest-publish": "Publishing, perfTest", "perftest-read": "Reading, perfTest"}
 CONEY, RABBITMQ = "coney", "rabbitmq"
