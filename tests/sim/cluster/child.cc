@@ -11,6 +11,8 @@
 #include <sstream>
 #include <system_error>
 
+#include "tests/sim/cluster/protocols/protocol_options.h"
+
 // A build that measures coverage has this, and _exit() does not call it.
 // NOLINTNEXTLINE(bugprone-reserved-identifier)
 extern "C" int __llvm_profile_write_file() __attribute__((weak));
@@ -28,6 +30,10 @@ constexpr std::string_view kOutcomeMark = "\noutcome ";
   std::vector<std::string> ballast;
   for (std::size_t n = 0; n != heap_shift; ++n) ballast.emplace_back(n * 37 % 500, ' ');
   for (std::size_t n = 0; n < heap_shift; n += 2) std::string().swap(ballast[n]);
+  // The static tables of the configuration would count as a node's memory, but only if the parent
+  // had not yet drawn a plan that reads them.
+  Dice dice(0);
+  draw_protocol_options(dice);
   const Outcome outcome = run_trial(plan);
   fmt::print(stderr, "{}{} {} {} {}", kOutcomeMark, outcome.digest, outcome.simulated_seconds,
              outcome.confirmed_messages, outcome.failure);
