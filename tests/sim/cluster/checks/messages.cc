@@ -47,7 +47,7 @@ std::map<const Queue*, Count> count_messages(World& world, Dice& dice) {
 bool owes_messages(const World& world, const Queue& queue, Count& count) {
   const bool may_drop =
       queue.limits.any() || !queue.targets().empty() || world.ledger.has_expiring_messages();
-  if (may_drop || queue.is_stream()) return false;
+  if (may_drop && !queue.is_stream()) return false;
   std::int64_t deliveries = 0;
   for (const auto& [id, copy] : queue.copies) {
     deliveries += copy.deliveries - count.copies[id].deliveries;
