@@ -165,7 +165,8 @@ class Group {
   void be_member(Dice& dice, Temper temper);
   bool attend(Dice& dice, StreamClient& client, Temper temper, Time leaves_at);
   Time draw_delay(Dice& dice, Temper temper) const;
-  void check_one_reads(const Share& share) const;
+  bool has_expired(Dice& dice, const Queue& stream, std::uint64_t end) const;
+  void check_one_reads(Dice& dice, const Share& share) const;
   bool has_ended() const;
 
   World& world_;
@@ -247,8 +248,21 @@ void Group::be_member(Dice& dice, Temper temper) {
   }
 }
 
+// Retention has rightly deleted all messages in front of `end`.
+bool Group::has_expired(Dice& dice, const Queue& stream, std::uint64_t end) const {
+  const MessageId last = stream.offsets.at(static_cast<std::int64_t>(end - 1));
+  if (!world_.ledger.may_have_dropped(stream, world_.ledger[last])) return false;
+  std::optional<std::uint64_t> begin;
+  const auto ask = [&](StreamClient& client) {
+    begin = client.begin_of(stream);
+    return false;
+  };
+  run_stream_sessions(world_, dice, &stream, [&begin] { return !begin; }, ask);
+  return begin >= end;
+}
+
 // A mute member holds up its group whenever it has subscribed again.
-void Group::check_one_reads(const Share& share) const {
+void Group::check_one_reads(Dice& dice, const Share& share) const {
   const bool has_mute = std::ranges::count(tempers_, Temper::kMute) != 0;
   const auto count_active = [&] { return std::ranges::count_if(share.seats, &Seat::is_active); };
   const auto is_settled = [&] {
@@ -261,6 +275,7 @@ void Group::check_one_reads(const Share& share) const {
   }
   const std::uint64_t end = known_end(share.stream);
   if (becomes_true(patience + 20s, [&] { return has_ended() || share.next >= end; })) return;
+  if (has_expired(dice, share.stream, end)) return;
   violate(8, "{} does not read {} beyond offset {}", properties_.at("name"), share.stream.name,
           share.next);
 }
@@ -277,10 +292,10 @@ void Group::run(Dice& dice) {
     members.push_back(&World::start_thread("member", attend_until_end));
   }
   while (!world_.is_audited) sleep(200ms);
-  for (const Share& share : shares_) check_one_reads(share);
+  for (const Share& share : shares_) check_one_reads(dice, share);
   checking.reset();
   while (!world_.is_over) sleep(200ms);
-  for (const Share& share : shares_) check_one_reads(share);
+  for (const Share& share : shares_) check_one_reads(dice, share);
   is_checked_ = true;
   for (os::Thread* member : members) World::join(*member);
 }
