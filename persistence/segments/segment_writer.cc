@@ -175,8 +175,8 @@ void SegmentWriter::answer(std::span<const SyncRequest> requests) {
   if (requests.empty()) return;
   sync_open();
   for (const SyncRequest& one : requests) {
-    // Two files that were given up must not wait for each other. remove() still keeps each of them
-    // until both are empty.
+    // Two files that were given up must not wait for each other. remove() still keeps their
+    // synced chunks until both are empty.
     const bool may_release = one.moved_from && one.moved_from->given_up();
     one.sink->segments_synced(
         one.cookie, may_release ? StorageResult<void>() : everything_synced(one.moved_from));
@@ -185,7 +185,7 @@ void SegmentWriter::answer(std::span<const SyncRequest> requests) {
 
 // Of what was given up, nothing is alive.
 StorageResult<void> SegmentWriter::everything_synced(const FilePtr& but_for) const {
-  for (const auto& [file, directory] : given_up_) {
+  for (const auto& [file, contents] : given_up_) {
     if (file == but_for || file->live_bytes() == 0) continue;
     return StorageError{StorageErrorCode::kIo,
                         file->path().string() + " could not be synced and is not yet empty"};
@@ -247,7 +247,8 @@ void SegmentWriter::give_up(OpenSegment& segment, const StorageError& error) {
   const bool is_unused = !segment.named && segment.file()->chunk_bytes() == 0;
   if (is_unused && context_.files.remove(segment.file()->path())) return forget(segment.file());
   segment.file()->set_given_up();
-  given_up_.emplace(segment.file(), segment.take_directory());
+  const bool has_synced_chunks = segment.named && segment.synced() > SegmentHeader::kBytes;
+  given_up_.emplace(segment.file(), GivenUp{segment.take_directory(), has_synced_chunks});
   given_up_count_.store(given_up_.size(), std::memory_order_relaxed);
   // While syncs keep failing, each move only makes another such file.
   if (given_up_.size() > 1) return try_again(segment.file());
@@ -293,10 +294,13 @@ void SegmentWriter::consider(const FilePtr& file) {
   }
 }
 
-// Not before what was moved out of it is on the disk.
+// Not before what was moved out of it is on the disk. Nothing relies on a copy that was never
+// synced, and such copies would pile up while syncs fail.
 void SegmentWriter::remove(const FilePtr& file) {
   sync_open();
-  if (!everything_synced(file)) return try_again(file);
+  const auto given_up = given_up_.find(file);
+  const bool is_futile = given_up != given_up_.end() && !given_up->second.has_synced_chunks;
+  if (!is_futile && !everything_synced(file)) return try_again(file);
   if (!context_.inventory ||
       check_removal(file, context_.inventory->remove(segment_name(file->number())))) {
     removals_.insert(file);
@@ -383,7 +387,7 @@ void SegmentWriter::offer(const FilePtr& file) {
 
 StorageResult<SegmentDirectory> SegmentWriter::directory_of(const FilePtr& file) {
   const auto known = given_up_.find(file);
-  if (known != given_up_.end()) return known->second;
+  if (known != given_up_.end()) return known->second.directory;
   return read_directory(context_.files, *file);
 }
 

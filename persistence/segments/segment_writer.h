@@ -141,13 +141,17 @@ class SegmentWriter {
   // The thread's own.
   SegmentRoom room_{context_.options.reserve};
   std::unique_ptr<OpenSegment> active_;
-  std::vector<std::unique_ptr<OpenSegment>> closing_;       // full, or a write to it failed
-  std::map<FilePtr, SegmentDirectory, ByNumber> given_up_;  // their sync failed
-  std::vector<FilePtr> changed_;                            // to be considered
-  std::set<FilePtr, ByNumber> postponed_;                   // to be considered again later
-  std::set<FilePtr, ByNumber> removals_;                    // for finish_removals()
-  std::vector<FilePtr> candidates_;                         // to be offered
-  std::set<FilePtr> offers_;                                // that the sink has
+  std::vector<std::unique_ptr<OpenSegment>> closing_;  // full, or a write to it failed
+  struct GivenUp {
+    SegmentDirectory directory;
+    bool has_synced_chunks = false;
+  };
+  std::map<FilePtr, GivenUp, ByNumber> given_up_;  // their sync failed
+  std::vector<FilePtr> changed_;                   // to be considered
+  std::set<FilePtr, ByNumber> postponed_;          // to be considered again later
+  std::set<FilePtr, ByNumber> removals_;           // for finish_removals()
+  std::vector<FilePtr> candidates_;                // to be offered
+  std::set<FilePtr> offers_;                       // that the sink has
   std::optional<Clock::time_point> retry_at_;
   std::thread thread_;
 };

@@ -143,6 +143,21 @@ TEST_F(SegmentFaults, WhatCouldNotBeSyncedIsReadFromMemoryAndOffered) {
   owner.check_all();
 }
 
+TEST_F(SegmentFaults, ACopyThatWasNeverSyncedGoesWhileItsSuccessorIsUnsyncedToo) {
+  std::vector<ChunkRef> copies;
+  while (copies.size() != 2) {
+    const auto copy = fixture.write(test_chunk(ChunkOwner::kQueue, 0));
+    ASSERT_TRUE(copy);
+    copies.push_back(*copy);
+    disk.fail_once(disk.operations());
+    ASSERT_FALSE(fixture.sync());
+  }
+  ASSERT_EQ(fixture.store().space().given_up, 2u);
+  LiveChunk(copies[0]).release_rest();
+  EXPECT_TRUE(await([&] { return fixture.store().space().given_up == 1; }));
+  EXPECT_TRUE(fixture.read(copies[1]));
+}
+
 TEST_F(SegmentFaults, WhoEmptiesAFileThatWasGivenUpCanWaitForTheSyncOfWhatWasMoved) {
   const auto old = fixture.write(test_chunk(ChunkOwner::kQueue, 0));
   ASSERT_TRUE(old);
