@@ -367,7 +367,10 @@ void SegmentWriter::offer_some() {
   }
 }
 
+// While a file that was given up has live chunks, no other file can be deleted. Compacting one
+// would only take the room that those chunks need.
 void SegmentWriter::offer(const FilePtr& file) {
+  if (!file->given_up() && !everything_synced(file)) return try_again(file);
   if (!room_.allows_compaction(*file)) return try_again(file);
   auto directory = directory_of(file);
   if (!directory) {
