@@ -174,6 +174,9 @@ TEST_F(SegmentFaults, WhoEmptiesAFileThatWasGivenUpCanWaitForTheSyncOfWhatWasMov
 }
 
 TEST_F(SegmentFaults, FilesThatWereGivenUpDoNotWaitForEachOther) {
+  const auto synced = fixture.write(test_chunk(ChunkOwner::kQueue, 9000));
+  ASSERT_TRUE(synced && fixture.sync());  // The first file has to outlast the others for this.
+  LiveChunk(*synced).release_rest();
   std::vector<ChunkRef> chunks;
   for (std::size_t n = 0; n < SegmentStore::kMostOffers; ++n) {
     chunks.push_back(*fixture.write(test_chunk(ChunkOwner::kQueue, 100 * n)));
