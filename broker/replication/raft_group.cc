@@ -360,8 +360,12 @@ void RaftGroup::log_entries(Given given) {
     const Given fresh = given.last(count);
     entries_.insert(entries_.end(), fresh.begin(), fresh.end());
   }
+  // The entry of a lone member is committed once it is on disk. Its record says so, because damage
+  // to an older file may destroy the record of the membership.
+  const bool is_alone = members_.size() == 1 && may_change_members();
   for (RaftIndex index = first; index <= last(); ++index) {
-    write(EntryRecord{index, commit_, at(index)});
+    const bool commits = is_alone && at(index).kind == RaftEntry::Kind::kOperations;
+    write(EntryRecord{index, commits ? index : commit_, at(index)});
     entry_bytes_ += bytes_of(at(index));
     // A member that has this entry cannot campaign any more, and would not vote for this member if
     // this member lost the entry in a crash. So the entry is synced here before it is sent.
