@@ -296,8 +296,7 @@ void RaftGroup::checkpoint(Milliseconds now) {
   if (applied_ > snapshot_.index) forget_applied(trailing, now);
   RaftSnapshot snapshot{applied_, snapshot_.term, members_index_, members_, machine_.state()};
   if (applied_ > 0) write(SnapshotRecord{std::move(snapshot)});
-  for (RaftIndex index = applied_ + 1; index <= last(); ++index)
-    write(EntryRecord{index, commit_, at(index)});
+  for (RaftIndex index = applied_ + 1; index <= last(); ++index) write_entry(index);
 }
 
 RaftIndex RaftGroup::match(MemberId member) const {
@@ -360,18 +359,24 @@ void RaftGroup::log_entries(Given given) {
     const Given fresh = given.last(count);
     entries_.insert(entries_.end(), fresh.begin(), fresh.end());
   }
-  // The entry of a lone member is committed once it is on disk. Its record says so, because damage
-  // to an older file may destroy the record of the membership.
-  const bool is_alone = members_.size() == 1 && may_change_members();
   for (RaftIndex index = first; index <= last(); ++index) {
-    const bool commits = is_alone && at(index).kind == RaftEntry::Kind::kOperations;
-    write(EntryRecord{index, commits ? index : commit_, at(index)});
+    if (at(index).kind == RaftEntry::Kind::kMembers) logged_members_index_ = index;
+    write_entry(index);
     entry_bytes_ += bytes_of(at(index));
     // A member that has this entry cannot campaign any more, and would not vote for this member if
     // this member lost the entry in a crash. So the entry is synced here before it is sent.
     if (leads() && leaves_one_voter(at(index))) vote_record_ = written_;
   }
   unsynced_.push_back({written_, last()});
+}
+
+// The entry of a lone member is committed once it is on disk. Its record says so, because damage to
+// an older file may destroy the record of the membership.
+void RaftGroup::write_entry(RaftIndex index) {
+  const bool is_alone =
+      members_.size() == 1 && is_established_leader() && logged_members_index_ <= applied_;
+  const bool commits = is_alone && at(index).kind == RaftEntry::Kind::kOperations;
+  write(EntryRecord{index, commits ? index : commit_, at(index)});
 }
 
 void RaftGroup::apply(Milliseconds now) {

@@ -226,6 +226,7 @@ class RaftGroup {
   bool breaks_promise(const RaftMessage& message, Milliseconds now) const;
   void log_vote(RaftTerm term, MemberId vote);
   void log_entries(Given given);
+  void write_entry(RaftIndex index);
   void send(RaftMessage message, Milliseconds now);
   void post(RaftMessage message);
   void begin_to_lead(Milliseconds now);
@@ -298,6 +299,7 @@ class RaftGroup {
   RaftSnapshot snapshot_;  // Has its data only while it is being installed.
   Members members_;
   RaftIndex members_index_ = 0;
+  RaftIndex logged_members_index_ = 0;  // The last change of members that was logged.
 
   std::uint64_t written_ = 0;  // The number of records in all output so far.
   std::uint64_t synced_ = 0;

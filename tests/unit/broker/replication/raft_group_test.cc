@@ -43,6 +43,13 @@ class GroupOfOne : public ::testing::Test {
     start(recovery.finish());
   }
 
+  // What a recovery would take for committed, if only the newest record were left.
+  RaftIndex commit_of_last_record() {
+    GroupRecovery recovery(GroupStart{});
+    recovery.take(group_->take_output().records.back());
+    return recovery.finish().commit;
+  }
+
   Words words_;
   std::unique_ptr<RaftGroup> group_;
   std::vector<GroupRecord> records_;
@@ -86,6 +93,22 @@ TEST_F(GroupOfOne, SaysAgainAllThatIsNeeded) {
   records_ = group_->take_output().records;
   restart();
   EXPECT_EQ(words_.text, "ab");
+}
+
+TEST_F(GroupOfOne, NeedsNoOlderRecordToKnowThatItsLastEntryIsCommitted) {
+  sync();
+  group_->submit(word("a"), 0);
+  EXPECT_EQ(commit_of_last_record(), group_->last());
+  group_->checkpoint(0);
+  EXPECT_EQ(commit_of_last_record(), group_->last());
+}
+
+TEST_F(GroupOfOne, CallsNoEntryCommittedInAdvanceWhileItGrows) {
+  sync();
+  const std::array wanted{MemberId{1}, MemberId{2}};
+  ASSERT_EQ(group_->change_members(wanted, 0), RaftGroup::Step::kTaken);
+  group_->submit(word("a"), 0);
+  EXPECT_LT(commit_of_last_record(), group_->last());
 }
 
 TEST_F(GroupOfOne, RefusesWhileItIsNotTheLeader) {
