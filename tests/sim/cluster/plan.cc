@@ -192,9 +192,7 @@ Plan::Plan(std::uint64_t seed, std::string_view shortages, bool with_streams, bo
     nodes = 3;
     begins_alone = false;
     storage.queue_window = std::min<std::uint64_t>(storage.queue_window, 16 << 10);
-    // A node with room in its budget rightly keeps the next message of each queue.
-    if (shortage->name == "memory-heads")
-      storage.most_cached = std::min<std::int64_t>(storage.most_cached, 4 << 20);
+    storage.most_cached = std::min(storage.most_cached, shortage->most_cached);
     avoid_overload(system);
     configuration = draw_configuration(dice);
     return;

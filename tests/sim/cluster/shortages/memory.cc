@@ -168,7 +168,8 @@ constexpr Shortage kMemoryShortages[] = {
     {"memory-batch-fanout", fan_out_batch_to_node},
     {"memory-replicated-fanout", fan_out_to_replicas},
     {"memory-pieces", fan_out_in_pieces},
-    {"memory-heads", fill_heads_of_many_queues},
+    // A node with room in its budget rightly keeps the next message of each queue.
+    {"memory-heads", fill_heads_of_many_queues, 4 << 20},
     {"memory-dead-letters", expire_towards_dead_target},
 };
 

@@ -2,6 +2,7 @@
 // Scenarios in which memory, disk, bandwidth or a right clock runs short (guarantees 5 and 13 to
 // 15). Each draws its nodes, queue types, sizes and times from the dice.
 
+#include <cstdint>
 #include <span>
 #include <string_view>
 
@@ -16,6 +17,8 @@ struct Shortage {
   // The shortage has ended when this returns, and an audit of all queues follows.
   // REQUIRES: all is calm, there are three nodes, and none has lost data.
   void (*run)(World& world, Dice& dice);
+  // The drill needs a memory budget of at most this many bytes.
+  std::int64_t most_cached = INT64_MAX;
 };
 
 std::span<const Shortage> memory_shortages();
