@@ -248,7 +248,8 @@ void SegmentWriter::give_up(OpenSegment& segment, const StorageError& error) {
   if (is_unused && context_.files.remove(segment.file()->path())) return forget(segment.file());
   segment.file()->set_given_up();
   const bool has_synced_chunks = segment.named && segment.synced() > SegmentHeader::kBytes;
-  given_up_.emplace(segment.file(), GivenUp{segment.take_directory(), has_synced_chunks});
+  given_up_.emplace(segment.file(),
+                    GivenUp{segment.take_directory(), has_synced_chunks ? segment.synced() : 0});
   given_up_count_.store(given_up_.size(), std::memory_order_relaxed);
   // While syncs keep failing, each move only makes another such file.
   if (given_up_.size() > 1) return try_again(segment.file());
@@ -299,12 +300,24 @@ void SegmentWriter::consider(const FilePtr& file) {
 void SegmentWriter::remove(const FilePtr& file) {
   sync_open();
   const auto given_up = given_up_.find(file);
-  const bool is_futile = given_up != given_up_.end() && !given_up->second.has_synced_chunks;
-  if (!is_futile && !everything_synced(file)) return try_again(file);
+  const bool is_given_up = given_up != given_up_.end();
+  const bool is_futile = is_given_up && given_up->second.synced_bytes == 0;
+  if (!is_futile && !everything_synced(file)) {
+    if (is_given_up) cut_off(*file, given_up->second.synced_bytes);
+    return try_again(file);
+  }
   if (!context_.inventory ||
       check_removal(file, context_.inventory->remove(segment_name(file->number())))) {
     removals_.insert(file);
   }
+}
+
+void SegmentWriter::cut_off(SegmentFile& file, std::uint64_t end) {
+  if (file.disk_bytes() <= end) return;
+  const auto handle = context_.files.open(file.path(), OpenMode::kReadWrite);
+  const StorageResult<void> cut = handle ? (*handle)->truncate(end) : handle.error();
+  if (!cut) return context_.compaction.trouble(cut.error());
+  file.set_disk_bytes(end);
 }
 
 // Returns whether the step has succeeded. Otherwise the removal begins again later.

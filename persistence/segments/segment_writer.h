@@ -119,6 +119,7 @@ class SegmentWriter {
   void consider_all();
   void consider(const FilePtr& file);
   void remove(const FilePtr& file);
+  void cut_off(SegmentFile& file, std::uint64_t end);
   bool check_removal(const FilePtr& file, const StorageResult<void>& step);
   void finish_removals();
   void forget(const FilePtr& file);
@@ -144,7 +145,7 @@ class SegmentWriter {
   std::vector<std::unique_ptr<OpenSegment>> closing_;  // full, or a write to it failed
   struct GivenUp {
     SegmentDirectory directory;
-    bool has_synced_chunks = false;
+    std::uint64_t synced_bytes = 0;  // Is 0 if no chunk was synced.
   };
   std::map<FilePtr, GivenUp, ByNumber> given_up_;  // their sync failed
   std::vector<FilePtr> changed_;                   // to be considered

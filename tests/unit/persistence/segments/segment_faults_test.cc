@@ -158,6 +158,23 @@ TEST_F(SegmentFaults, ACopyThatWasNeverSyncedGoesWhileItsSuccessorIsUnsyncedToo)
   EXPECT_TRUE(fixture.read(copies[1]));
 }
 
+TEST_F(SegmentFaults, AnEmptiedFileKeepsOnlyItsSyncedChunksWhileItsSuccessorIsUnsynced) {
+  const auto synced = fixture.write(test_chunk(ChunkOwner::kQueue, 9000));
+  ASSERT_TRUE(synced && fixture.sync());
+  std::vector<ChunkRef> copies;
+  while (copies.size() != 2) {
+    const auto copy = fixture.write(test_chunk(ChunkOwner::kQueue, 0));
+    ASSERT_TRUE(copy);
+    copies.push_back(*copy);
+    disk.fail_once(disk.operations());
+    ASSERT_FALSE(fixture.sync());
+  }
+  LiveChunk(*synced).release_rest();
+  LiveChunk(copies[0]).release_rest();
+  EXPECT_TRUE(await([&] { return synced->file->disk_bytes() == copies[0].offset; }));
+  EXPECT_TRUE(fixture.read(*synced));
+}
+
 TEST_F(SegmentFaults, WhoEmptiesAFileThatWasGivenUpCanWaitForTheSyncOfWhatWasMoved) {
   const auto old = fixture.write(test_chunk(ChunkOwner::kQueue, 0));
   ASSERT_TRUE(old);
