@@ -2,18 +2,23 @@
 
   ./dev bench instructions COMMIT [--messages N]
 
-Callgrind counts all threads in user space. Each load runs twice, with N and with three times N messages, and the
-difference leaves out the start and the end.
+Callgrind counts all threads in user space, once the broker has started. Each load runs twice, with N and with three
+times N messages, and the difference leaves out the connections and declarations.
 """
 
 import argparse
+import json
 import re
 import subprocess
 import tempfile
+from collections.abc import Sequence
 from pathlib import Path
 
 from brokers import ROOT, Cluster, Coney, bench_words
 from scenarios import SCENARIOS, Scenario
+
+from conformance import broker
+from conformance.waiting import until
 
 BIN = ROOT / "build/release/bin"
 LOADS = [each for each in SCENARIOS if re.match(r"[A-G]\.", each.name) and not each.tls]
@@ -29,23 +34,44 @@ def start(binary: Path, load: Scenario, within: list[str]) -> Coney | Cluster:
     return cluster
 
 
-def count_instructions(binary: Path, load: Scenario, messages: int) -> int:
-    with tempfile.TemporaryDirectory() as directory:
-        broker = start(binary, load, ["valgrind", "--tool=callgrind", "--fair-sched=yes",
-                                      f"--callgrind-out-file={directory}/%p"])
-        nodes = broker.nodes if isinstance(broker, Cluster) else [broker]
-        try:
-            subprocess.run([BIN / "coney-bench", *bench_words(load, nodes), "--max-backlog", "5000",
-                            "--messages", str(messages)], check=True, stdout=subprocess.DEVNULL)
-        finally:
-            broker.stop()
-        profiles = [file.read_text() for file in Path(directory).iterdir()]
-        return sum(int(re.findall(r"^summary: (\d+)", each, re.MULTILINE)[0]) for each in profiles)
+def control(nodes: Sequence[broker.Server], option: str) -> None:
+    subprocess.run(["callgrind_control", option, *(str(node.pid) for node in nodes)], check=True, capture_output=True)
+
+
+def bench_command(load: Scenario, nodes: Sequence[broker.Server], messages: int) -> list[str]:
+    return [str(BIN / "coney-bench"), "--timeout=120", *bench_words(load, nodes), "--max-backlog=2000",
+            f"--messages={messages}"]
+
+
+def run(load: Scenario, nodes: Sequence[broker.Server], messages: int, profiles: Path) -> tuple[int, float]:
+    """Returns the instructions and the messages. A message that is left in its queue counts half."""
+    control(nodes, "--zero")
+    report = subprocess.check_output(bench_command(load, nodes, messages))
+    control(nodes, "--dump")
+    dumps = list(profiles.glob("*.*"))
+    assert len(dumps) == len(nodes), dumps
+    instructions = 0
+    for dump in dumps:
+        instructions += int(re.findall(r"^totals: (\d+)", dump.read_text(), re.MULTILINE)[0])
+        dump.unlink()
+    return instructions, messages + json.loads(report)["backlog"] / 2
 
 
 def per_message(binary: Path, load: Scenario, messages: int) -> float:
-    few, many = (count_instructions(binary, load, count) for count in (messages, 3 * messages))
-    return (many - few) / (2 * messages)
+    with tempfile.TemporaryDirectory() as directory:
+        running = start(binary, load, ["valgrind", "--tool=callgrind", "--fair-sched=yes", "--instr-atstart=no",
+                                      f"--callgrind-out-file={directory}/%p"])
+        nodes: Sequence[broker.Server] = running.nodes if isinstance(running, Cluster) else [running]
+        try:
+            control(nodes, "--instr=on")
+            # Callgrind translates all code again, which takes longer than the nodes wait for each other.
+            warm_up = bench_command(load, nodes, 500)
+            until("the warm-up", lambda: subprocess.run(warm_up, check=False, capture_output=True).returncode == 0,
+                  patience=240)
+            (short, few), (long, many) = (run(load, nodes, each, Path(directory)) for each in (messages, 3 * messages))
+        finally:
+            running.kill()
+    return (long - short) / (many - few)
 
 
 def main() -> None:
