@@ -1,5 +1,6 @@
 #include "broker/shard/ended_queues.h"
 
+#include "broker/base/log/log.h"
 #include "broker/queue/local/message_queue.h"
 #include "broker/shard/shard.h"
 
@@ -7,8 +8,10 @@ namespace coney {
 
 bool EndedQueues::needs_time(Queue& queue) const {
   auto* const local = dynamic_cast<MessageQueue*>(&queue);
-  return local && local->ends_with_client() &&
-         (local->has_unsent_letters() || local->core().defers_deaths()) &&
+  if (!local || !local->ends_with_client()) return false;
+  const DeadLetterPublisher* const letters = local->lanes().find_dead_letters();
+  return (local->has_unsent_letters() || local->core().defers_deaths() ||
+          (letters && letters->awaits_answers())) &&
          shard_.catalog().find_vhost(queue.record().vhost);
 }
 
@@ -24,6 +27,19 @@ Queue* EndedQueues::find(QueueId id) const {
   return found == queues_.end() ? nullptr : found->second.get();
 }
 
+void EndedQueues::clear() {
+  for (const auto& [id, queue] : queues_) report_loss(*queue);
+  queues_.clear();
+}
+
+void EndedQueues::report_loss(Queue& queue) const {
+  if (!needs_time(queue)) return;
+  log::warning(log::Category::kDefault,
+               "deleted queue '{}' in vhost '{}' drops the dead letters that their targets have "
+               "not taken in time",
+               queue.record().name, queue.record().vhost);
+}
+
 void EndedQueues::look_later(QueueId id, std::uint64_t deadline) {
   shard_.run_after(std::chrono::milliseconds(10), [this, id, deadline] {
     auto& queue = dynamic_cast<MessageQueue&>(*queues_.at(id));
@@ -31,6 +47,7 @@ void EndedQueues::look_later(QueueId id, std::uint64_t deadline) {
     queue.core().expire();
     queue.changed();
     if (needs_time(queue) && shard_.uptime() < deadline) return look_later(id, deadline);
+    report_loss(queue);
     queue.retire();
     queues_.erase(id);
   });

@@ -20,9 +20,11 @@ class EndedQueues {
   // Retires the queue later. REQUIRES: needs_time(*queue)
   void keep(std::unique_ptr<Queue> queue);
   Queue* find(QueueId id) const;
-  void clear() { queues_.clear(); }
+  bool empty() const { return queues_.empty(); }
+  void clear();
 
  private:
+  void report_loss(Queue& queue) const;
   void look_later(QueueId id, std::uint64_t deadline);
 
   Shard& shard_;

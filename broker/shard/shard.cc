@@ -244,7 +244,8 @@ void Shard::shut_down() {
 }
 
 void Shard::say_farewell() {
-  if (!shutdown_.advance(now_, connections_->count() != 0, server_.shards.size())) return;
+  const bool has_work = connections_->count() != 0 || queues_->has_ended_queues();
+  if (!shutdown_.advance(now_, has_work, server_.shards.size())) return;
   if (shutdown_.round() == 1) connections_->drop_clients();
   if (shutdown_.is_in_last_round()) return;
   for (std::size_t shard = 0; shard != server_.shards.size(); ++shard) {

@@ -32,6 +32,7 @@ class ShardQueues final : public StorageHost {
     Queue* const queue = table_.find(id);
     return queue ? queue : ended_.find(id);
   }
+  bool has_ended_queues() const { return !ended_.empty(); }
   // Whether a queue that find() misses is known to be deleted. See QueueTable::has_had().
   bool was_deleted(QueueId id) const { return !shard_.is_in_cluster() || table_.has_had(id); }
   WaitingMail& waiting_mail() { return waiting_mail_; }

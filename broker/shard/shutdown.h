@@ -23,10 +23,11 @@ class Shutdown {
   }
   // A shard, which may be this one, has finished this round.
   void heard(std::uint32_t round) { ++heard_.at(round); }
-  // Goes on to the next round if this one is over. In round 0 the shard still has connections.
-  bool advance(Time now, bool has_connections, std::size_t shards) {
+  // Goes on to the next round if this one is over. In round 0 the shard still has connections,
+  // or queues that have ended with them.
+  bool advance(Time now, bool has_work, std::size_t shards) {
     const bool is_over =
-        round_ == 0 ? !has_connections || now >= clients_until_ : heard_.at(round_ - 1) == shards;
+        round_ == 0 ? !has_work || now >= clients_until_ : heard_.at(round_ - 1) == shards;
     round_ += is_over ? 1 : 0;
     return is_over;
   }

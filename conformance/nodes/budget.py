@@ -14,7 +14,7 @@ from conformance.broker import Broker
 from conformance.checks import check, expect, run_all
 from conformance.mqtt.packets import Kind
 from conformance.mqtt.stage import Place
-from conformance.nodes.scene import EVERY_NODE, await_view, cluster, run, until
+from conformance.nodes.scene import EVERY_NODE, await_view, cluster, halted, run, until
 from conformance.nodes.vhosts import across_nodes
 from conformance.streams import stage as streams
 
@@ -118,6 +118,21 @@ def last_letters():
         owner.basic_nack(take(owner, "q", 500), multiple=True, requeue=False)
         owner.connection.close()
         until("the dead letters", lambda: ready(channel, "dead") == 500)
+
+
+@check("dead letters outlast a pause of their target's node")
+def letters_in_pause():
+    source, target = cluster.nodes[:2]
+    channel, other = channel_of(source), channel_of(target)
+    other.queue_declare("paused", durable=True)
+    fill(channel, "rejecting", 300, TO_DEAD | {"x-dead-letter-routing-key": "paused"})
+    last = take(channel, "rejecting", 300)
+    with halted(1):
+        channel.basic_nack(last, multiple=True, requeue=False)
+        ready(channel, "rejecting")
+    await_view(EVERY_NODE)
+    until("the dead letters", lambda: ready(other, "paused") == 300)
+    other.basic_ack(take(other, "paused", 300), multiple=True)
 
 
 @check("delayed exchanges and large properties leave the memory too, also after a restart")

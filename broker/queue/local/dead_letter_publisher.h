@@ -18,6 +18,7 @@
 #include "broker/queue/core/queue_core.h"
 #include "broker/queue/interfaces/queue_host.h"
 #include "broker/queue/interfaces/queue_journal.h"
+#include "broker/queue/local/absent_targets.h"
 #include "broker/queue/local/pending_letters.h"
 #include "persistence/definitions/records.h"
 
@@ -45,6 +46,7 @@ class DeadLetterPublisher {
   // Whether another letter could go straight to its targets, or else to the pending letters.
   bool has_room_to_send(const QueueJournal& journal) const;
   bool has_room_to_keep(const QueueJournal& journal) const;
+  bool awaits_answers() const { return !unanswered_.empty() || (pending_ && pending_->has_out()); }
   // May be null.
   PendingLetters* pending() { return pending_.get(); }
   PendingLetters& make_pending();
@@ -90,6 +92,7 @@ class DeadLetterPublisher {
   // Identifies a letter that the queue does not keep. No lane reaches these positions.
   QueuePosition last_ticket_ = at_level(1, 0) / 2;
   std::unique_ptr<PendingLetters> pending_;
+  AbsentTargets absent_;
   bool awaits_changes_ = false;     // Waits for a change of the topology.
   std::uint64_t paused_until_ = 0;  // The pause lets the log catch up. 0: there is no pause.
   std::vector<QueueId> turned_away_;

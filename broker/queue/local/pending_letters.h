@@ -45,6 +45,7 @@ class PendingLetters final : private LaneOwner {
 
   MessageLane& lane() { return lane_; }
   bool has_unsent() const { return lane_.ready_count() + uncommitted_ != 0; }
+  bool has_out() const { return !out_.empty(); }
   std::uint64_t uncommitted_memory() const { return uncommitted_memory_; }
   std::uint64_t count() const { return lane_.ready_count() + lane_.unacked_count() + uncommitted_; }
   // Of the bodies.
