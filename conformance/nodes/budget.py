@@ -120,19 +120,21 @@ def last_letters():
         until("the dead letters", lambda: ready(channel, "dead") == 500)
 
 
-@check("dead letters outlast a pause of their target's node")
+@check("the log names a queue that drops dead letters for an unreachable node")
 def letters_in_pause():
     source, target = cluster.nodes[:2]
     channel, other = channel_of(source), channel_of(target)
     other.queue_declare("paused", durable=True)
-    fill(channel, "rejecting", 300, TO_DEAD | {"x-dead-letter-routing-key": "paused"})
-    last = take(channel, "rejecting", 300)
+    channel.queue_declare("expiring", durable=True,
+                          arguments=TO_DEAD | {"x-dead-letter-routing-key": "paused", "x-message-ttl": 0})
+
+    def is_reported():
+        channel.basic_publish("", "expiring", b"")
+        return "drops its dead letters for queue 'paused'" in source.log.read_text()
+
     with halted(1):
-        channel.basic_nack(last, multiple=True, requeue=False)
-        ready(channel, "rejecting")
+        until("the warning", is_reported)
     await_view(EVERY_NODE)
-    until("the dead letters", lambda: ready(other, "paused") == 300)
-    other.basic_ack(take(other, "paused", 300), multiple=True)
 
 
 @check("delayed exchanges and large properties leave the memory too, also after a restart")

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/base/log/log.h"
 #include "broker/model/dead_letter/death.h"
 #include "broker/model/message/stored_message.h"
 #include "broker/model/trace/message_tap.h"
@@ -104,18 +105,24 @@ bool DeadLetterPublisher::has_room_to_keep(const QueueJournal& journal) const {
 void DeadLetterPublisher::send(const Source& from) {
   const bool must_arrive = from.core.settings().dead_letters_must_arrive();
   taken_memory_ = 0;
-  if (!absent_.empty() && !awaits_changes_) {
-    absent_.update(from.host.catalog().find_vhost(from.record.vhost));
-    if (pending_) send_pending(from);  // The letters that have waited go first.
-  }
   for (const DeadLetter& letter : std::exchange(letters_, {})) {
     const bool waits =
         must_arrive || (!has_room_to_send(from.journal) && from.lanes.may_keep_letters());
     waits ? keep(from, letter) : send_once(from, letter);
   }
   if (pending_) send_pending(from);
-  const bool waits = !absent_.empty() || (pending_ && pending_->is_waiting());
-  if (waits && !std::exchange(awaits_changes_, true)) from.host.tell_of_changes(from.id);
+}
+
+// The at-most-once letter that was routed last does not wait for a node that is away. It would hold
+// up the letters for other targets, and reach those twice after a restart.
+void DeadLetterPublisher::report_absent_target(const Source& from) {
+  constexpr std::uint64_t kBetweenReports = 60'000;  // milliseconds
+  if (from.now < silent_until_ || !from.host.catalog().has_missed_owed_queue()) return;
+  silent_until_ = from.now + kBetweenReports;
+  log::warning(
+      log::Category::kDefault,
+      "queue '{}' in vhost '{}' drops its dead letters for queue '{}', whose node is unreachable",
+      from.record.name, from.record.vhost, from.host.catalog().last_missed().front()->record->name);
 }
 
 // ---- straight to the targets ----
@@ -128,8 +135,7 @@ void DeadLetterPublisher::send_once(const Source& from, const DeadLetter& letter
     const Death death = death_of(from, letter.reason);
     dead = after_death(*letter.message, death);
     queues = destinations(from.host.catalog(), *vhost, *exchange, *dead, death);
-    if (absent_.must_wait(from.host, from.record) && from.lanes.may_keep_letters())
-      return keep(from, letter);
+    report_absent_target(from);
   }
   if (from.host.tap()) tap_letter(from, dead ? dead : letter.message, queues, std::nullopt);
   const QueuePosition position = letter.kept ? letter.position : ++last_ticket_;
@@ -201,8 +207,8 @@ void DeadLetterPublisher::send_pending(const Source& from) {
     bool misses_queue = false;
     if (exchange) {
       queues = destinations(from.host.catalog(), *vhost, *exchange, *letter.message, death);
-      misses_queue = must_arrive ? !from.host.catalog().last_missed().empty()
-                                 : absent_.must_wait(from.host, from.record);
+      misses_queue = must_arrive && !from.host.catalog().last_missed().empty();
+      if (!must_arrive) report_absent_target(from);
     }
     DeadLetterMail mail{{},
                         letter.message,
@@ -210,10 +216,9 @@ void DeadLetterPublisher::send_pending(const Source& from) {
                         from.id,
                         at_level(PendingLetters::kLevel, letter.place),
                         must_arrive};
-    const bool may_wait = must_arrive || misses_queue;
-    if (from.host.tap() && !(may_wait && queues.empty()))
+    if (from.host.tap() && !(must_arrive && queues.empty()))
       tap_letter(from, letter.message, queues, mail.position);
-    if (may_wait || !queues.empty()) {
+    if (must_arrive || !queues.empty()) {
       queues = pending_->route(letter.place, std::move(queues), from.now, misses_queue);
     } else {
       pending_->give_up(letter.place);
@@ -222,6 +227,9 @@ void DeadLetterPublisher::send_pending(const Source& from) {
       mail.queue = to;
       from.host.send_dead_letter(mail);
     }
+  }
+  if (pending_->is_waiting() && !std::exchange(awaits_changes_, true)) {
+    from.host.tell_of_changes(from.id);
   }
 }
 
@@ -239,9 +247,8 @@ void DeadLetterPublisher::try_again() {
 void DeadLetterPublisher::start_over() {
   letters_.clear();
   unanswered_.clear();
-  absent_ = {};
-  awaits_changes_ = false;
   taken_memory_ = sent_memory_ = unsynced_memory_ = 0;
+  awaits_changes_ = false;
   paused_until_ = 0;
   if (pending_) pending_->start_over();
 }

@@ -18,7 +18,6 @@
 #include "broker/queue/core/queue_core.h"
 #include "broker/queue/interfaces/queue_host.h"
 #include "broker/queue/interfaces/queue_journal.h"
-#include "broker/queue/local/absent_targets.h"
 #include "broker/queue/local/pending_letters.h"
 #include "persistence/definitions/records.h"
 
@@ -83,6 +82,7 @@ class DeadLetterPublisher {
   void release_when_synced(const Source& from, const DeadLetter& letter);
   void send_pending(const Source& from);
   bool must_pause(const Source& from);
+  void report_absent_target(const Source& from);
   void send_once(const Source& from, const DeadLetter& letter);
 
   std::vector<DeadLetter> letters_;
@@ -92,7 +92,7 @@ class DeadLetterPublisher {
   // Identifies a letter that the queue does not keep. No lane reaches these positions.
   QueuePosition last_ticket_ = at_level(1, 0) / 2;
   std::unique_ptr<PendingLetters> pending_;
-  AbsentTargets absent_;
+  std::uint64_t silent_until_ = 0;  // See report_absent_target().
   bool awaits_changes_ = false;     // Waits for a change of the topology.
   std::uint64_t paused_until_ = 0;  // The pause lets the log catch up. 0: there is no pause.
   std::vector<QueueId> turned_away_;

@@ -294,8 +294,7 @@ bool MessageQueue::has_room_for_dead_letter() {
 bool MessageQueue::has_unsent_letters() {
   if (core_.has_dying()) return true;
   const PendingLetters* letters = lanes_.pending_letters();
-  return letters && (letters->has_unsent() || letters->is_waiting()) &&
-         !core_.settings().dead_letters_must_arrive();
+  return letters && letters->has_unsent() && !core_.settings().dead_letters_must_arrive();
 }
 
 // Answers and commits lead to changed(), but the end of the disk's congestion does not.
