@@ -15,7 +15,12 @@ namespace coney {
 namespace {
 
 // All are milliseconds.
-constexpr std::uint64_t kTryAgain = 100, kForClaim = 9000, kHeldUp = 400;
+constexpr std::uint64_t kTryAgain = 100, kForClaim = 9000, kHeldUp = 400, kSimultaneous = 48;
+
+// By the clock of the node that has written the record.
+bool is_after(const KeyedIndex::Entry& entry, std::uint64_t time) {
+  return entry.version.nonce > nonce_of_claim(time + kSimultaneous, {}, 0);
+}
 
 std::vector<std::string> unpermitted_shares(const SessionClaim& claim,
                                             const std::optional<SessionRecord>& old) {
@@ -264,15 +269,8 @@ void SessionStore::look_at_client(const ClaimPtr& claiming, std::uint64_t read_a
   const bool has_overtaken = is_recent && epoch != claiming->first_epoch &&
                              epoch >= table_.log->first_live_epoch() && !entry->is_tombstone &&
                              !table_.nodes.is_own(record_of(entry).node);
-  constexpr std::uint64_t kSimultaneous = 48;  // Milliseconds.
-  const auto is_after = [entry](std::uint64_t time) {
-    return entry->version.nonce > nonce_of_claim(time + kSimultaneous, {}, 0);
-  };
-  const std::uint64_t came_by = record_of(entry).came_by;
-  const bool is_earlier =
-      came_by != 0 && came_by <= table_.log->leaders_time_at(claiming->came_at_uptime);
-  if (has_overtaken && !is_earlier && is_after(claiming->claim.came_at) &&
-      !is_after(shard_.wall_time()))
+  if (has_overtaken && !came_before(*entry, claiming->came_at_uptime + kSimultaneous) &&
+      is_after(*entry, claiming->claim.came_at) && !is_after(*entry, shard_.wall_time()))
     return claiming->answer(std::nullopt);
   const auto go_on = table_.if_alive([this, claiming, read_at] { decide(claiming, read_at); });
   claiming->claim.look_at_client(shard_.back_here<Claimant>([=](Claimant client) {
@@ -281,6 +279,12 @@ void SessionStore::look_at_client(const ClaimPtr& claiming, std::uint64_t read_a
                             : client == Claimant::kHasLeftInput && has_overtaken;
     yields ? claiming->answer(std::nullopt) : go_on();
   }));
+}
+
+// By the leader's clock.
+bool SessionStore::came_before(const KeyedIndex::Entry& entry, std::uint64_t uptime) const {
+  const std::uint64_t came_by = record_of(&entry).came_by;
+  return came_by != 0 && came_by <= table_.log->leaders_time_at(uptime);
 }
 
 // The log may be ahead of this node's definitions, and a session without its queues would be ended.
@@ -303,7 +307,7 @@ void SessionStore::note_holder(Claiming& claiming) const {
 }
 
 // While a claim is held up, as by a partition, its client may give up and connect to another node.
-// The claim cannot tell whether that connection is newer, and a refused client tries again.
+// That connection may be newer, unless two clocks deny it. A refused client tries again.
 bool SessionStore::is_overtaken(const Claiming& claiming) const {
   const KeyedIndex::Entry* entry = table_.entry_of(claiming.claim.client_id);
   if (entry && entry->version.epoch >= claiming.yields_from && claiming.version == KeyVersion{})
@@ -313,6 +317,9 @@ bool SessionStore::is_overtaken(const Claiming& claiming) const {
       shard_.connections().since_pause() < shard_.now() - claiming.claim.made_at;
   if (!has_paused && entry && entry->version.epoch < table_.log->first_live_epoch() &&
       endings_.has_ended(claiming.claim.client_id))
+    return false;
+  if (!has_paused && entry && came_before(*entry, claiming.came_at_uptime) &&
+      !is_after(*entry, claiming.claim.came_at))
     return false;
   return shard_.uptime() > claiming.seen_at + kHeldUp && entry &&
          entry->version.epoch != claiming.seen.epoch;

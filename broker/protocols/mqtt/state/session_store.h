@@ -108,6 +108,7 @@ class SessionStore {
   void learn_queues(const ClaimPtr& claiming);
   void note_holder(Claiming& claiming) const;
   bool is_overtaken(const Claiming& claiming) const;
+  bool came_before(const KeyedIndex::Entry& entry, std::uint64_t uptime) const;
   bool awaits_predecessor(Claiming& claiming, const std::optional<SessionRecord>& old);
   bool goes_on(const SessionClaim& claim, const std::optional<SessionRecord>& old) const;
   void clear_the_way(const ClaimPtr& claiming, const std::optional<SessionRecord>& old,
