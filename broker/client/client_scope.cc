@@ -6,6 +6,7 @@
 #include "broker/client/connection_limits.h"
 #include "broker/model/arguments/equivalence.h"
 #include "broker/model/arguments/resource_text.h"
+#include "broker/shard/peer_links.h"
 #include "broker/shard/server_context.h"
 #include "protocols/limits.h"
 
@@ -64,7 +65,15 @@ const CatalogQueue* ClientScope::find_readable_queue(std::string_view name) {
   return passes(check_access(*this, reads)) ? find_queue(name) : nullptr;
 }
 
+// A lost link answers calls before the catalog shows that the queue's node is down.
 void ClientScope::fail_without_queue(std::string_view name) {
+  const CatalogQueue* queue = vhost().find_queue(name);
+  const PeerLinks* links = shard().server().cluster.links;
+  if (queue && links) {
+    const NodeNumber node = node_of(queue->id.shard);
+    if (!queue->id.valid() || (node != NodeNumber{} && !links->is_connected(node)))
+      return fail_without_home(*queue);
+  }
   fail(channel_error(ReplyCode::kNotFound, "no " + queue_text(name, vhost_name()),
                      ErrorKind::kNoQueue));
 }
