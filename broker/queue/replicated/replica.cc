@@ -475,6 +475,10 @@ void Replica::repair(QueueLevel level, PositionRange positions, const StorageErr
     const bool is_deleted = outcome.is_whole && copied_.removal() == MessageRemoval::kByRetention;
     if (outcome.chunk ? !(outcome.is_whole || is_damaged) : !is_deleted) {
       journal_.retry_soon();
+      // A follower may be far behind the entries that have settled the messages elsewhere.
+      if (outcome.is_whole && !raft_->leads())
+        return then(
+            StorageError{StorageErrorCode::kIo, "other replicas have settled the messages"});
       return then(error);
     }
     if (outcome.chunk) {
