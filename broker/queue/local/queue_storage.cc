@@ -281,6 +281,13 @@ void QueueStorage::mark_delivered(QueuePosition end) {
   journal_.mark(mark_, marked_);
 }
 
+void QueueStorage::limit_mark() {
+  pages_.limit_delivered(lane_.end());
+  if (!logs() || marked_ <= lane_.end()) return;
+  marked_ = lane_.end();
+  journal_.mark(mark_, marked_);
+}
+
 void QueueStorage::deleted() {
   pages_.release_all();
   if (logs()) journal_.release_delivery_slot(stored_id_);

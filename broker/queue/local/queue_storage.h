@@ -70,6 +70,8 @@ class QueueStorage final : public DiskTenant, private QueueDisk {
   void restore(RecoveredQueue& recovered);
   // After a restart, the messages before `end` are flagged as redelivered.
   void mark_delivered(QueuePosition end);
+  // For a new leader. After a loss of the log, the mark may cover positions of future messages.
+  void limit_mark();
   void deleted();
 
   // Of messages that were to be removed from the lane: those that are on disk alone. Says how many.

@@ -163,6 +163,7 @@ class QueuePages {
   // What a restart has found. REQUIRES: nothing was paged yet; ascending. Messages in front of
   // `delivered` have been delivered before.
   void restore(RecoveredChunk chunk, QueuePosition delivered);
+  void limit_delivered(QueuePosition end) { delivered_ = std::min(delivered_, end); }
   // A restart has found chunks of the queue there of which nothing lives.
   void restore_left_behind(const std::shared_ptr<SegmentFile>& file);
 

@@ -87,6 +87,7 @@ void MessageReplica::lead() {
   copier_.note_lead();
   queue_.set_time();
   queue_.used();  // This replica does not know when the queue was last used at the former leader.
+  for (auto& lane : queue_.lanes().storages()) lane.storage->limit_mark();
   horizon_.begin_leading();
   if (QueueAnnotations* annotations = queue_.find_annotations()) annotations->begin_to_decide();
 }
