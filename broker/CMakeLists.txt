@@ -11,7 +11,7 @@ coney_batch(coney_broker mqtt_state PRECOMPILED protocols/mqtt/state)
 coney_batch(coney_broker stomp PRECOMPILED protocols/stomp)
 coney_batch(coney_broker stream_protocol PRECOMPILED protocols/stream)
 coney_batch(coney_broker shards PRECOMPILED shard queue/storage)
-coney_batch(coney_broker queues PRECOMPILED queue/core queue/local queue/interfaces queue/paging model/message
+coney_batch(coney_broker queues PRECOMPILED queue/dispatch queue/core queue/local queue/interfaces queue/paging model/message
   model/dead_letter queue/stream)
 coney_batch(coney_broker replicas PRECOMPILED queue/replicated queue/wire replication)
 coney_batch(coney_broker topology PRECOMPILED topology model/exchange model/trace model/stats)

@@ -63,6 +63,7 @@ FLOORS = {
         ["interfaces"],
         ["paging"],
         ["core"],
+        ["dispatch"],
     ],
     "mgmt-ui": [
         ["."],
