@@ -211,6 +211,7 @@ phase_simulator() {
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 12
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 43 --shortage all
   build/gate/bin/coney-sim cluster --from 4 --seeds 2 --streams
+  build/gate/bin/coney-sim cluster --from 1 --seeds 4 --delivery
 }
 
 phase_crash() {
@@ -328,6 +329,7 @@ phase_simulator-long() {
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 80 --list tests/sim/cluster/regressions.txt
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 20 --mixed
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 40 --streams
+  build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 40 --delivery
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 86 --shortage all
 }
 

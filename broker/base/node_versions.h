@@ -38,6 +38,8 @@ inline constexpr std::uint64_t kEpochs = 9;
 // Nodes tell the use of their vhosts, and the heartbeats of an idle group become ever rarer.
 inline constexpr std::uint64_t kBudgets = 9;
 inline constexpr std::uint64_t kSpreadLanes = 9;  // See cluster/spread_lane.h.
+// Queues obey groups, rates and delivery times.
+inline constexpr std::uint64_t kDeliveryRules = 9;
 // The version of this program. It must also rise with each new version of StoredMessage.
 inline constexpr std::uint64_t kCurrent = 9;
 

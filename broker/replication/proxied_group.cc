@@ -55,8 +55,9 @@ bool ProxiedGroup::waits_for_reading(const ProxyMessage& message) {
     attaching_advances_ = true;
     const auto* request = std::get_if<AttachRequest>(&message.what);
     if (!request) return true;  // The message announces a large request.
-    preparing.highest = AttachRequest{.held = request->held}.highest_positions();
-    preparing.unread = queue_.prepare_to_attach(preparing.highest);
+    for (const HeldMessage& each : request->held) preparing.held.push_back(each.position);
+    std::ranges::sort(preparing.held);
+    preparing.unread = queue_.prepare_to_attach(preparing.held);
   }
   if (preparing.unread == 0) {
     preparing_.erase(node);
@@ -68,7 +69,7 @@ bool ProxiedGroup::waits_for_reading(const ProxyMessage& message) {
 
 void ProxiedGroup::attach_prepared(Milliseconds now) {
   for (auto& [node, preparing] : preparing_) {
-    const std::uint64_t unread = queue_.prepare_to_attach(preparing.highest);
+    const std::uint64_t unread = queue_.prepare_to_attach(preparing.held);
     attaching_advances_ |= unread < std::exchange(preparing.unread, unread);
   }
   const bool is_late = knows_consumers(now);

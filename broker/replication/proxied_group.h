@@ -37,10 +37,10 @@ class LeaderQueue {
   virtual Judgement judge(const PublishRequest& publish) = 0;
   // The last judged publish was accepted, and has this position if it is ever committed.
   virtual void taken(QueuePosition /*position*/) {}
-  // attach() requires the messages that the proxy holds to be in memory. The queue reads each level
-  // up to its position in `highest`, and keeps the messages until it serves or follows. Returns the
+  // attach() requires the messages that the proxy holds to be in memory. The queue reads those in
+  // `held`, which ascend, and keeps them until it serves or follows. Returns the
   // number of positions that are still to be read.
-  virtual std::uint64_t prepare_to_attach(std::span<const QueuePosition> /*highest*/) { return 0; }
+  virtual std::uint64_t prepare_to_attach(std::span<const QueuePosition> /*held*/) { return 0; }
   // The proxy has exactly these consumers, which hold exactly these messages. The queue must send a
   // LostNotice for each of the messages that it has given to another consumer.
   virtual void attach(const ProxyId& proxy, const AttachRequest& request) = 0;
@@ -124,7 +124,7 @@ class ProxiedGroup : public QueueGroup {
   // An AttachRequest for which the queue reads from disk, and the later messages of its node.
   struct Preparing {
     std::vector<ProxyMessage> messages;
-    std::vector<QueuePosition> highest;
+    std::vector<QueuePosition> held;
     std::uint64_t unread = 0;
   };
   struct Deferred {

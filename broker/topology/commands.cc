@@ -8,6 +8,7 @@
 #include "broker/topology/object_limits.h"
 #include "broker/topology/queue_members.h"
 #include "broker/topology/topic_access.h"
+#include "broker/topology/version_checks.h"
 
 namespace coney {
 namespace {
@@ -143,6 +144,8 @@ TopologyAnswer Execution::operator()(const DeclareQueue& command) {
   }
   if (auto fault = check_deduplication(record.arguments, queue_text(record.name, record.vhost)))
     return failed(from_fault(*fault));
+  if (auto fault = check_versions(state_.node_states().versions(), record))
+    return failed(channel_error(ReplyCode::kPreconditionFailed, *fault));
   auto limit = vhost->record->max_queues;
   if (purpose_of(record.name, true) != QueuePurpose::kState && !vhost->has_room_for_queues(1)) {
     return failed(channel_error(ReplyCode::kPreconditionFailed,

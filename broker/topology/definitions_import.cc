@@ -14,6 +14,7 @@
 #include "broker/topology/parameter_component.h"
 #include "broker/topology/predeclared_exchanges.h"
 #include "broker/topology/record_checks.h"
+#include "broker/topology/version_checks.h"
 #include "broker/topology/vhost_quota.h"
 #include "broker/topology/without_effect.h"
 
@@ -138,6 +139,7 @@ class Import {
     if (auto fault = check_policy(record)) {
       return *fault + " (vhost: \"" + record.vhost + "\" key: \"" + record.name + "\")";
     }
+    if (auto fault = check_versions(state_.node_states().versions(), record)) return fault;
     state_.apply(PolicyPut{share(record)});
     return std::nullopt;
   }
@@ -197,6 +199,8 @@ class Import {
     QueueRecord queue = record;
     queue.type = queue_type_name(checked->settings.type);
     queue.arguments = std::move(checked->table);
+    if (auto fault = check_versions(state_.node_states().versions(), queue))
+      return text + ": " + *fault;
     state_.apply(QueuePut{share(queue), state_.slots().allocate(), {}});
     return std::nullopt;
   }

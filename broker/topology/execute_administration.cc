@@ -12,6 +12,7 @@
 #include "broker/topology/definitions_import.h"
 #include "broker/topology/object_limits.h"
 #include "broker/topology/parameter_component.h"
+#include "broker/topology/version_checks.h"
 #include "broker/topology/vhost_quota.h"
 
 namespace coney {
@@ -257,6 +258,8 @@ class Administration {
     if (!vhost) return unknown_vhost(record.vhost);
     if (auto fault = check_name(record.name)) return *fault;
     if (auto fault = check_policy(record)) return refused(Kind::kInvalid, std::move(*fault));
+    if (auto fault = check_versions(state_.node_states().versions(), record))
+      return refused(Kind::kInvalid, std::move(*fault));
     const bool existed = vhost->policies->list(record.is_operator).find(record.name) != nullptr;
     state_.apply(PolicyPut{share(record)});
     return done(existed);

@@ -31,12 +31,17 @@ SETTINGS: dict[str, tuple[tuple[str, ...], tuple[str, ...], tuple[Any, ...]]] = 
     "dead-letter-strategy": (QUORUM, BOTH, ("at-least-once", "at-most-once")),
     "delayed-retry-max": (QUORUM, BOTH, (NEVER,)),
     "delayed-retry-min": (QUORUM, BOTH, (NEVER,)),
+    "delayed-retry-multiplier": (EVERY, BOTH, (2,)),
     "delayed-retry-type": (QUORUM, BOTH, ("all", "failed", "returned")),
     "delivery-limit": (EVERY, BOTH, (0, 1, 2)),
+    "delivery-rate": (EVERY, BOTH, ("10000000/s",)),
+    "delivery-time-header": (EVERY, BOTH, ("eta",)),
     "expires": (EVERY, BOTH, (NEVER,)),
     "federation-upstream": (EVERY, POLICY, ("none",)),
     "federation-upstream-pattern": (EVERY, POLICY, ("none",)),
     "federation-upstream-set": (EVERY, POLICY, ("all",)),
+    "group-by": (EVERY, BOTH, ("routing-key",)),
+    "group-max-unacked": (EVERY, BOTH, (2, -1)),
     "ha-promote-on-failure": (CLASSIC, POLICY, ("always", "when-synced")),
     "ha-promote-on-shutdown": (CLASSIC, POLICY, ("always", "when-synced")),
     "ha-sync-batch-size": (CLASSIC, POLICY, (1,)),
@@ -85,7 +90,9 @@ def some_settings(author: Author, kind: str, place: str) -> dict[str, Any]:
     chosen: dict[str, Any] = author.some_of(choices, 0.15)
     for name in [name for name in chosen if name.startswith("federation-")][1:]:  # These exclude each other.
         del chosen[name]
-    if "delayed-retry-type" in chosen:  # A policy is refused without it.
+    if "group-max-unacked" in chosen:
+        chosen["group-by"] = "routing-key"
+    if chosen.keys() & {"delayed-retry-type", "delayed-retry-multiplier"}:  # A policy is refused without it.
         chosen["delayed-retry-min"] = NEVER
     return chosen
 

@@ -101,6 +101,7 @@ CLI::App* add_cluster_command(CLI::App& app, coney::sim::cluster::RunnerOptions&
       ->check(CLI::PositiveNumber);
   command->add_option("--nodes", options.nodes, "Run only seeds with so many nodes")
       ->check(CLI::Range(1, 5));
+  command->add_flag("--delivery", options.with_rules, "Add groups, rates and delivery times");
   command->add_flag("--mixed", options.only_mixed, "Give every seed all protocols");
   CLI::Option* const shortage = command->add_option(
       "--shortage", options.shortages,

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "broker/model/arguments/erlang_term.h"
 #include "broker/model/arguments/max_age.h"
 #include "broker/model/arguments/stream_reading.h"
 
@@ -73,6 +74,11 @@ Reason leader_locator(const Value& v, const Table&) {
                     "invalid_queue_locator_arg");
 }
 
+template <auto parse, const std::string_view& complaint>
+Reason parses(const Value& v, const Table&) {
+  return parse(v) ? std::nullopt : Reason(erlang_json_term(v).append(complaint));
+}
+
 // Places ---------------------------------------------------------------------------------------
 
 template <auto member>
@@ -83,6 +89,21 @@ void integer(QueueSettings& into, const Value& v) {
 template <auto member>
 void text(QueueSettings& into, const Value& v) {
   into.*member = *v.as_string();
+}
+
+template <auto parse, auto member>
+void order_rule(QueueSettings& into, const Value& v) {
+  into.order.*member = *parse(v);
+}
+
+void store_rate(QueueSettings& into, const Value& v) {
+  into.delivery_interval = *parse_delivery_rate(v);
+}
+
+// The row of the type follows, and may choose fewer messages.
+void store_multiplier(QueueSettings& into, const Value& v) {
+  into.delayed_retry_multiplier = *parse_retry_multiplier(v);
+  into.delayed_retry = DelayedRetry::kAll;
 }
 
 // Without any the queue still has a priority above none.
@@ -106,6 +127,7 @@ void store_max_age(QueueSettings& into, const Value& v) {
 
 // Any other value asks for nothing.
 void store_delayed_retry(QueueSettings& into, const Value& v) {
+  into.delayed_retry = DelayedRetry::kDisabled;
   const std::string* word = v.as_string();
   if (!word) return;
   if (*word == "all") into.delayed_retry = DelayedRetry::kAll;
@@ -159,11 +181,21 @@ constexpr QueueArgumentRow kRows[] = {
      integer<&QueueSettings::consumer_timeout>},
     // About consumers on nodes that cannot be reached.
     {"x-consumer-disconnected-timeout", kQuorum, alone<check_non_negative>, nullptr},
-    {"x-delayed-retry-type", kQuorum, anything, store_delayed_retry},
-    {"x-delayed-retry-min", kQuorum, alone<check_non_negative>,
+    {"x-delayed-retry-multiplier", kClassic | kQuorum,
+     parses<parse_retry_multiplier, complaint::kRetryMultiplier>, store_multiplier},
+    {"x-delayed-retry-type", kClassic | kQuorum, anything, store_delayed_retry},
+    {"x-delayed-retry-min", kClassic | kQuorum, alone<check_non_negative>,
      integer<&QueueSettings::delayed_retry_min>},
-    {"x-delayed-retry-max", kQuorum, alone<check_non_negative>,
+    {"x-delayed-retry-max", kClassic | kQuorum, alone<check_non_negative>,
      integer<&QueueSettings::delayed_retry_max>},
+    {"x-group-by", kClassic | kQuorum, parses<parse_group_by, complaint::kGroupBy>,
+     order_rule<parse_group_by, &OrderRules::group_by>},
+    {"x-group-max-unacked", kClassic | kQuorum, parses<parse_group_limit, complaint::kGroupLimit>,
+     order_rule<parse_group_limit, &OrderRules::group_max_unacked>},
+    {"x-delivery-rate", kClassic | kQuorum, parses<parse_delivery_rate, complaint::kDeliveryRate>,
+     store_rate},
+    {"x-delivery-time-header", kClassic | kQuorum, parses<parse_header_name, complaint::kHeaderName>,
+     order_rule<parse_header_name, &OrderRules::time_header>},
 };
 // clang-format on
 

@@ -51,7 +51,10 @@ std::optional<ArgumentFault> check_value(const QueueDeclaration& declaration,
 std::optional<ArgumentFault> check_keys(const QueueDeclaration& declaration, QueueType type) {
   for (const auto& [key, value] : declaration.arguments) {
     const QueueArgumentRow* row = find_queue_argument(key);
-    if (!row || row->known_to(type)) continue;
+    // Without a delay, the type does nothing, and a classic queue refuses it as in RabbitMQ.
+    const bool is_idle_retry = type == QueueType::kClassic && key == "x-delayed-retry-type" &&
+                               !declaration.arguments.find("x-delayed-retry-min");
+    if (!row || (row->known_to(type) && !is_idle_retry)) continue;
     return bad_argument("invalid arg '" + key + "' for " + text_of(declaration) +
                         " of queue type " + std::string(queue_type_module(type)));
   }
@@ -62,6 +65,8 @@ std::optional<ArgumentFault> check_values(const QueueDeclaration& declaration) {
   for (const QueueArgumentRow& row : queue_argument_rows()) {
     if (auto fault = check_value(declaration, row)) return fault;
   }
+  if (const auto reason = check_rule_combination(declaration.arguments, "x-"))
+    return bad_argument("invalid args for " + text_of(declaration) + ": " + *reason);
   return std::nullopt;
 }
 

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "broker/model/arguments/deduplication.h"
+#include "broker/model/arguments/delivery_rules.h"
 #include "broker/model/arguments/queue_purpose.h"
 #include "broker/model/arguments/queue_type.h"
 
@@ -41,10 +42,12 @@ struct QueueSettings {
   std::optional<std::int64_t> delivery_limit;
   std::optional<std::int64_t> consumer_timeout;
   bool mirrored = false;  // classic: a policy has an ha-mode
-  // Quorum: how long a message that was given back waits: the minimum for each time that it came
-  // back, but never longer than the maximum (0: there is none).
+  // See QueueCore::delay_of(). A number that is 0 is not set.
   DelayedRetry delayed_retry = DelayedRetry::kDisabled;
   std::int64_t delayed_retry_min = 0, delayed_retry_max = 0;
+  double delayed_retry_multiplier = 0;
+  OrderRules order{};
+  std::uint64_t delivery_interval = 0;  // Nanoseconds between deliveries; 0 is no limit.
   // Streams.
   std::optional<std::int64_t> max_age;
   std::optional<std::int64_t> max_segment_bytes;

@@ -39,35 +39,6 @@ std::size_t scalar_size(char tag) {
   }
 }
 
-std::optional<std::int64_t> integer(const HeaderValue& value) {
-  const char* data = value.data.data();
-  switch (value.tag) {
-    case 'b':
-      return static_cast<std::int8_t>(*data);
-    case 'B':
-      return static_cast<std::uint8_t>(*data);
-    case 's':
-      return static_cast<std::int16_t>(amqp::wire::load<std::uint16_t>(data));
-    case 'u':
-      return amqp::wire::load<std::uint16_t>(data);
-    case 'I':
-      return static_cast<std::int32_t>(amqp::wire::load<std::uint32_t>(data));
-    case 'i':
-      return amqp::wire::load<std::uint32_t>(data);
-    case 'l':
-      return static_cast<std::int64_t>(amqp::wire::load<std::uint64_t>(data));
-    default:
-      return std::nullopt;
-  }
-}
-
-std::optional<double> real(const HeaderValue& value) {
-  const char* data = value.data.data();
-  if (value.tag == 'f') return std::bit_cast<float>(amqp::wire::load<std::uint32_t>(data));
-  if (value.tag == 'd') return std::bit_cast<double>(amqp::wire::load<std::uint64_t>(data));
-  return std::nullopt;
-}
-
 bool is_text(char tag) {
   return tag == 'S' || tag == 'x';
 }
@@ -95,6 +66,35 @@ bool equal_containers(const HeaderValue& a, const HeaderValue& b) {
 
 }  // namespace
 
+std::optional<std::int64_t> header_integer(const HeaderValue& value) {
+  const char* data = value.data.data();
+  switch (value.tag) {
+    case 'b':
+      return static_cast<std::int8_t>(*data);
+    case 'B':
+      return static_cast<std::uint8_t>(*data);
+    case 's':
+      return static_cast<std::int16_t>(amqp::wire::load<std::uint16_t>(data));
+    case 'u':
+      return amqp::wire::load<std::uint16_t>(data);
+    case 'I':
+      return static_cast<std::int32_t>(amqp::wire::load<std::uint32_t>(data));
+    case 'i':
+      return amqp::wire::load<std::uint32_t>(data);
+    case 'l':
+      return static_cast<std::int64_t>(amqp::wire::load<std::uint64_t>(data));
+    default:
+      return std::nullopt;
+  }
+}
+
+std::optional<double> header_real(const HeaderValue& value) {
+  const char* data = value.data.data();
+  if (value.tag == 'f') return std::bit_cast<float>(amqp::wire::load<std::uint32_t>(data));
+  if (value.tag == 'd') return std::bit_cast<double>(amqp::wire::load<std::uint64_t>(data));
+  return std::nullopt;
+}
+
 HeaderValue read_header_value(amqp::Decoder& decoder) {
   HeaderValue value;
   value.tag = static_cast<char>(decoder.u8());
@@ -108,9 +108,9 @@ HeaderValue read_header_value(amqp::Decoder& decoder) {
 }
 
 bool equal_headers(const HeaderValue& a, const HeaderValue& b) {
-  if (auto left = integer(a)) return left == integer(b);
-  if (auto left = real(a)) {
-    auto right = real(b);
+  if (auto left = header_integer(a)) return left == header_integer(b);
+  if (auto left = header_real(a)) {
+    auto right = header_real(b);
     return right && *left == *right;
   }
   if (is_text(a.tag)) return is_text(b.tag) && a.data == b.data;
@@ -121,8 +121,8 @@ bool equal_headers(const HeaderValue& a, const HeaderValue& b) {
 }
 
 std::uint64_t header_hash(const HeaderValue& value) {
-  if (auto number = integer(value)) return static_cast<std::uint64_t>(*number);
-  if (auto number = real(value)) return std::hash<double>{}(*number);
+  if (auto number = header_integer(value)) return static_cast<std::uint64_t>(*number);
+  if (auto number = header_real(value)) return std::hash<double>{}(*number);
   if (value.tag == 't') return value.data[0] != 0;
   return std::hash<std::string_view>{}(value.data);
 }

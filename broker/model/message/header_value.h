@@ -4,6 +4,7 @@
 
 #include <boost/container/small_vector.hpp>
 #include <cstdint>
+#include <optional>
 #include <string_view>
 
 #include "amqp/wire.h"
@@ -19,6 +20,10 @@ struct HeaderValue {
 
 // Reads the value at the decoder; fails the decoder when the octet is unknown or bytes are missing.
 HeaderValue read_header_value(amqp::Decoder& decoder);
+
+// Each returns nullopt for a value of another kind.
+std::optional<std::int64_t> header_integer(const HeaderValue& value);
+std::optional<double> header_real(const HeaderValue& value);
 
 // RabbitMQ's rule: integers of all types compare by value, so do float and double; long strings and
 // byte arrays by their bytes; everything else must be of one type, with nested types and order

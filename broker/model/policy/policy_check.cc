@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "broker/base/pattern/pattern.h"
+#include "broker/model/arguments/delivery_rules.h"
 #include "broker/model/arguments/erlang_term.h"
 #include "broker/model/policy/ha_policy.h"
 #include "broker/model/policy/policy_key.h"
@@ -70,6 +71,7 @@ std::optional<std::string> check_policy_definition(const Table& definition, bool
   Fault fault = is_operator ? std::nullopt : check_ha_policy(definition);
   if (!fault) fault = check_values(definition, is_operator);
   if (!fault) fault = check_delayed_retry(definition);
+  if (!fault) fault = check_rule_combination(definition, "");
   if (!fault && !is_operator) fault = check_federation(definition);
   return fault ? fault : check_keys(definition, is_operator);
 }
@@ -91,6 +93,10 @@ std::optional<std::string> check_policy(const PolicyRecord& policy) {
   if (auto fault = check_policy_definition(policy.definition, policy.is_operator)) {
     faults += *fault + "\n";
   }
+  const bool has_no_queues =
+      policy.apply_to == PolicyTarget::kStreams || policy.apply_to == PolicyTarget::kExchanges;
+  if (const auto key = has_no_queues ? find_rule_key(policy.definition, "", false) : std::nullopt)
+    faults += *key + " applies only to classic and quorum queues\n";
   if (faults.empty()) return std::nullopt;
   return validation_failed(faults);
 }

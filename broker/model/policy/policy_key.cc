@@ -4,6 +4,7 @@
 #include <initializer_list>
 #include <limits>
 
+#include "broker/model/arguments/delivery_rules.h"
 #include "broker/model/arguments/max_age.h"
 #include "broker/model/arguments/value_check.h"
 
@@ -18,6 +19,11 @@ using namespace queue_types;
 template <Reason (*check)(const Value&)>
 bool passes(const Value& v) {
   return !check(v);
+}
+
+template <auto parse>
+bool is_read_by(const Value& v) {
+  return parse(v).has_value();
 }
 
 bool is_one_of(const Value& v, std::initializer_list<std::string_view> words) {
@@ -97,6 +103,10 @@ bool stricter(const Value& one, const Value& other) {
   return limit(other) < limit(one);
 }
 
+bool slower(const Value& one, const Value& other) {
+  return parse_delivery_rate(other) > parse_delivery_rate(one);
+}
+
 bool younger(const Value& one, const Value& other) {
   auto mine = one.as_string() ? parse_max_age(*one.as_string()) : std::nullopt;
   auto theirs = other.as_string() ? parse_max_age(*other.as_string()) : std::nullopt;
@@ -119,15 +129,21 @@ constexpr PolicyKey kKeys[] = {
     {"dead-letter-strategy", kQuorum, false, strategy,
      " is not a valid dead letter strategy", first, first, "x-dead-letter-strategy"},
     {"delayed-retry-max", kQuorum, true, passes<check_non_negative>,
-     " is not a valid delayed retry max", smaller, first, "x-delayed-retry-max"},
+     " is not a valid delayed retry max", smaller, smaller, "x-delayed-retry-max"},
     {"delayed-retry-min", kQuorum, true, passes<check_non_negative>,
-     " is not a valid delayed retry min", smaller, first, "x-delayed-retry-min"},
+     " is not a valid delayed retry min", smaller, smaller, "x-delayed-retry-min"},
+    {"delayed-retry-multiplier", kClassic | kQuorum, true, is_read_by<parse_retry_multiplier>,
+     complaint::kRetryMultiplier, second, second, "x-delayed-retry-multiplier"},
     {"delayed-retry-type", kQuorum, true, retry_type,
      " is not a valid delayed retry type. Must be one of: all, failed, returned, disabled",
-     second, first, "x-delayed-retry-type"},
+     second, second, "x-delayed-retry-type"},
     // RabbitMQ has it for quorum queues alone.
     {"delivery-limit", kEvery, true, passes<check_integer>,
      " is not a valid delivery limit", stricter, stricter, "x-delivery-limit"},
+    {"delivery-rate", kClassic | kQuorum, true, is_read_by<parse_delivery_rate>,
+     complaint::kDeliveryRate, slower, slower, "x-delivery-rate"},
+    {"delivery-time-header", kClassic | kQuorum, true, is_read_by<parse_header_name>,
+     complaint::kHeaderName, second, first, "x-delivery-time-header"},
     {"expires", kClassic | kQuorum, true, passes<check_positive>,
      " is not a valid queue expiry", smaller, smaller, "x-expires"},
     {"federation-upstream", kEvery, false, passes<check_text>,
@@ -136,6 +152,10 @@ constexpr PolicyKey kKeys[] = {
      " is not a valid federation upstream pattern", first, first, ""},
     {"federation-upstream-set", kEvery, false, passes<check_text>,
      " is not a valid federation upstream set name", first, first, ""},
+    {"group-by", kClassic | kQuorum, true, is_read_by<parse_group_by>,
+     complaint::kGroupBy, second, first, "x-group-by"},
+    {"group-max-unacked", kClassic | kQuorum, true, is_read_by<parse_group_limit>,
+     complaint::kGroupLimit, stricter, stricter, "x-group-max-unacked"},
     {"ha-mode", kClassic, false, anything, "", first, first, ""},
     {"ha-params", kClassic, false, anything, "", first, first, ""},
     {"ha-promote-on-failure", kClassic, false, anything, "", first, first, ""},

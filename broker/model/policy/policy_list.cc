@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "broker/model/arguments/delivery_rules.h"
 #include "broker/model/arguments/queue_purpose.h"
 #include "broker/model/policy/policy_key.h"
 
@@ -32,9 +33,15 @@ std::uint8_t types_of(PolicyTarget target) {
   return 0;
 }
 
+// In RabbitMQ, a key for retries keeps a policy from classic queues. That still holds for each
+// policy that has an effect there.
 std::uint8_t types_of(const PolicyRecord& policy) {
+  const bool retries_classic =
+      find_rule_key(policy.definition, "", policy.apply_to == PolicyTarget::kClassicQueues)
+          .has_value();
   std::uint8_t types = types_of(policy.apply_to);
   for (const auto& [name, value] : policy.definition) {
+    if (retries_classic && name.starts_with("delayed-retry-")) continue;
     if (const PolicyKey* key = find_policy_key(name)) types &= key->types;
   }
   return types;

@@ -27,7 +27,8 @@ std::size_t hash_of(const QueueSettings& settings) {
        << settings.max_length << settings.max_length_bytes << settings.max_priority
        << static_cast<int>(settings.overflow) << settings.dead_letter_exchange
        << settings.dead_letter_routing_key << settings.single_active_consumer
-       << settings.delivery_limit << settings.consumer_timeout << settings.max_age;
+       << settings.delivery_limit << settings.consumer_timeout << settings.max_age
+       << settings.delivery_interval;
   return hash.value();
 }
 

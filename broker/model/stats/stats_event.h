@@ -14,6 +14,7 @@
 #include "broker/base/transport/peer_identity.h"
 #include "broker/model/stats/client_protocol.h"
 #include "broker/model/stats/counters.h"
+#include "broker/model/stats/delivery_report.h"
 #include "broker/model/stats/replica_state.h"
 #include "broker/model/stats/session_state.h"
 #include "broker/model/stats/shard_counters.h"
@@ -62,10 +63,12 @@ struct QueueGauges {
   // When the queue last continued without a majority of its replicas, in milliseconds since 1970; 0
   // if no such time is known.
   std::uint64_t majority_lost_at = 0;
-  // The rest is of quorum queues.
+  // Has one element if the queue has rules, and otherwise takes less memory than an optional.
+  std::vector<DeliveryReport> delivery{};
+  // The rest is of quorum queues, except for messages_delayed.
   std::uint64_t messages_dlx = 0;  // At-least-once dead letters that have not arrived.
   std::uint64_t message_bytes_dlx = 0;
-  std::uint64_t messages_delayed = 0;  // These wait for a delayed retry.
+  std::uint64_t messages_delayed = 0;  // These wait for a retry or a delivery time.
   std::uint64_t messages_ready_returned = 0;
   std::vector<PriorityCount> messages_by_priority{};  // Ready, and not returned.
 

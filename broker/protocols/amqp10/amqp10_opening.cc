@@ -212,13 +212,15 @@ std::string Amqp10Opening::open_frame(bool is_refused) const {
   to.end_map(map);
   // The specification advises to announce half of the real time-out.
   const std::uint32_t idle_time = identity_.heartbeat * 500U;
-  return frame_of(
-      amqp10::Open{.container_id = cluster_name_,
-                   .max_frame_size = std::max(identity_.frame_max, amqp10::kMinMaxFrameSize),
-                   .channel_max = identity_.channel_max,
-                   .idle_time_out = idle_time == 0 ? std::nullopt : std::optional(idle_time),
-                   .offered_capabilities = {"LINK_PAIR_V1_0", "ANONYMOUS-RELAY"},
-                   .properties = amqp10::Value::of(properties)});
+  amqp10::Open open{.container_id = cluster_name_,
+                    .max_frame_size = std::max(identity_.frame_max, amqp10::kMinMaxFrameSize),
+                    .channel_max = identity_.channel_max,
+                    .idle_time_out = idle_time == 0 ? std::nullopt : std::optional(idle_time),
+                    .offered_capabilities = {"LINK_PAIR_V1_0", "ANONYMOUS-RELAY"},
+                    .properties = amqp10::Value::of(properties)};
+  if (admission_.environment().versions.all_have(link_version::kDeliveryRules))
+    open.offered_capabilities.push_back("DELAYED_DELIVERY");
+  return frame_of(open);
 }
 
 }  // namespace coney

@@ -38,14 +38,11 @@ class DelayedRetries {
     waiting_.pop_back();
     return position;
   }
-  // Takes all scheduled messages, in ascending order.
-  std::vector<QueuePosition> take_scheduled() {
-    std::vector<QueuePosition> taken;
-    for (const Retry& each : waiting_) {
-      if (each.is_scheduled) taken.push_back(each.position);
-    }
-    std::erase_if(waiting_, [](const Retry& each) { return each.is_scheduled; });
-    std::ranges::make_heap(waiting_, std::greater<>());
+  // Takes all messages, in ascending order.
+  std::vector<QueuePosition> take_all() {
+    std::vector<QueuePosition> taken(waiting_.size());
+    std::ranges::transform(waiting_, taken.begin(), &Retry::position);
+    clear();
     std::ranges::sort(taken);
     return taken;
   }

@@ -19,14 +19,14 @@ std::optional<std::uint64_t> ExpiryClock::longest_stay(const MessageLane& lane,
 
 // A time that lies further ahead than the message can stay comes from a clock that was ahead, and
 // would hold up the whole lane. Such a message leaves by its age.
-std::uint64_t ExpiryClock::due_time(MessageLane& lane) {
-  const MessageLane::Entry& entry = *lane.find(lane.peek());
+std::uint64_t ExpiryClock::due_time(MessageLane& lane, QueuePosition place) {
+  const MessageLane::Entry& entry = *lane.find(place);
   const std::uint64_t time = entry.time();
   if (time == 0) return UINT64_MAX;
   if (time <= now_ + kTolerance || time == plausible_time_) return time;
   const auto stay = longest_stay(lane, *entry.message);
   if (!stay || time <= now_ + *stay + kTolerance) return plausible_time_ = time;
-  return now_ + *stay - std::min(*stay, sink_.least_age(lane.arrivals().of(lane.peek())));
+  return now_ + *stay - std::min(*stay, sink_.least_age(lane.arrivals().of(place)));
 }
 
 }  // namespace coney

@@ -42,7 +42,9 @@ class ExpiryClock {
     return time != 0 && time <= by;
   }
   // When the lane's next message is to leave, or UINT64_MAX for never. REQUIRES: lane.has_next()
-  std::uint64_t due_time(MessageLane& lane);
+  std::uint64_t due_time(MessageLane& lane) { return due_time(lane, lane.peek()); }
+  // The same for any message whose content is in memory.
+  std::uint64_t due_time(MessageLane& lane, QueuePosition place);
 
  private:
   static constexpr std::uint64_t kTolerance = 1000;

@@ -29,6 +29,14 @@ MessageLane* LaneSet::first_returned() {
   return first;
 }
 
+MessageLane* LaneSet::next_returned() {
+  if (returns_first_) return first_returned();
+  for (UpperLane& upper : upper_) {
+    if (upper.lane->has_returned()) return upper.lane.get();
+  }
+  return lowest_.has_returned() ? &lowest_ : nullptr;
+}
+
 MessageLane* LaneSet::next_of_several() {
   if (MessageLane* returned = returns_first_ ? first_returned() : nullptr)
     return returned->has_next() ? returned : nullptr;
@@ -37,11 +45,6 @@ MessageLane* LaneSet::next_of_several() {
     return upper.lane->has_next() ? upper.lane.get() : nullptr;
   }
   return lowest_.has_next() ? &lowest_ : nullptr;
-}
-
-const Message* LaneSet::head() {
-  MessageLane* lane = next();
-  return lane ? &*lane->find(lane->peek())->message : nullptr;
 }
 
 bool LaneSet::is_at_horizon() {
@@ -63,8 +66,9 @@ void LaneSet::end_claims() {
 }
 
 std::uint64_t LaneSet::purge() {
-  const std::uint64_t purged = ready_count();
+  const std::uint64_t purged = ready_count() + parked_count();
   for_each([](Level, MessageLane& lane) {
+    if (lane.parking()) lane.drop_parked();
     while (lane.ready_count() != 0) {
       if (!lane.has_next_entry()) {
         lane.drop_first_paged();

@@ -57,6 +57,9 @@ class LaneSet {
   std::uint64_t ready_count() const { return sum<&MessageLane::ready_count>(); }
   std::uint64_t unacked_count() const { return sum<&MessageLane::unacked_count>(); }
   std::uint64_t ready_bytes() const { return sum<&MessageLane::ready_bytes>(); }
+  bool is_parking() const { return sum<&MessageLane::is_parking>() != 0; }
+  std::uint64_t parked_count() const { return sum<&MessageLane::parked_count>(); }
+  std::uint64_t parked_bytes() const { return sum<&MessageLane::parked_bytes>(); }
   std::uint64_t leaving_bytes() const { return sum<&MessageLane::leaving_bytes>(); }
   bool is_timed() const {
     for (const UpperLane& upper : upper_) {
@@ -66,13 +69,14 @@ class LaneSet {
   }
 
   // ---- the next message ----
-  // Returns its lane. Both return null if nothing is ready, or the next message is paged out.
+  // Returns its lane. Returns null if nothing is ready, or the next message is paged out.
   MessageLane* next() {
     if (!upper_.empty()) [[unlikely]]
       return next_of_several();
     return lowest_.has_next() ? &lowest_ : nullptr;
   }
-  const Message* head();
+  // The lane whose returned message comes first, even if it is hollow, or null.
+  MessageLane* next_returned();
   // Something is ready, but the next message is paged out.
   bool is_stalled() { return ready_count() != 0 && !next(); }
   // The next message may not go to a client yet. QueueCore::horizon_moved() follows when it may.
@@ -82,7 +86,7 @@ class LaneSet {
   void make_ready(MessageLane& lane, QueuePosition place, MessageLane::Entry& entry);
   // See MessageLane::claimed().
   void end_claims();
-  // Drops every ready message, and returns their number.
+  // Drops every ready or parked message, and returns their number.
   std::uint64_t purge();
   // Gives back memory that an idle queue does not need.
   void compact();

@@ -7,10 +7,16 @@ namespace coney {
 void MessageLane::left(const PositionRun& run) {
   for (QueuePosition at = run.first; at != run.end(); ++at) {
     const Entry* entry = messages_.find(at);
-    if (!entry) continue;
+    if (!entry) {
+      if (is_shelved(at) && !remove_shelved(at, std::nullopt, true))
+        parking_->leaving.remove(at, std::nullopt, true);
+      continue;
+    }
     if (entry->state() == State::kLeaving) {
       --leaving_;
       leaving_bytes_ -= entry->message->size();
+    } else if (entry->state() == State::kParked) {
+      tracked_ -= unpark(at).tracked() ? 1 : 0;
     } else {
       take_out(*entry);
     }
@@ -32,23 +38,33 @@ void MessageLane::start_over() {
   horizon_ = UINT64_MAX;
   awaited_content_.reset();
   returned_ = {};
-  next_fresh_ = messages_.begin();
+  if (parking_) restart_parking();
+  if (!parking_) next_fresh_ = messages_.begin();
   fresh_ = paged_count_;
   ready_bytes_ = paged_bytes_;
   resident_bytes_ = unacked_bytes_ = leaving_ = leaving_bytes_ = tracked_ = 0;
-  for (auto at = messages_.next(next_fresh_); at != messages_.end(); at = messages_.next(at + 1)) {
+  for (auto at = messages_.next(0); at != messages_.end(); at = messages_.next(at + 1)) {
     Entry& entry = *messages_.find(at);
+    tracked_ += entry.tracked() ? 1 : 0;
+    if (entry.is_announced()) entry.set_redelivered();
+    if (at < next_fresh_) {
+      park(at, entry);
+      continue;
+    }
     entry.set_state(State::kFresh);
     ++fresh_;
     ready_bytes_ += entry.message->body().size();
     resident_bytes_ += entry.message->size();
-    tracked_ += entry.tracked() ? 1 : 0;
   }
 }
 
 bool MessageLane::claim(QueuePosition position, std::uint32_t holder) {
   Entry* const claimed = messages_.find(position);
   if (!claimed || (is_paged() && position > first_paged().first)) return false;
+  if (claimed->state() == State::kParked) {
+    set_unacked(unpark(position), holder);
+    return true;
+  }
   for (; next_fresh_ <= position; ++next_fresh_) {
     next_fresh_ = messages_.next(next_fresh_);
     Entry& entry = *messages_.find(next_fresh_);
@@ -76,7 +92,7 @@ void MessageLane::claimed(const std::function<std::uint64_t(QueuePosition)>& tur
 
 std::optional<std::uint64_t> MessageLane::first_turn_behind(QueuePosition position) {
   QueuePosition at = messages_.next(position + 1);
-  while (at < next_fresh_ && messages_.find(at)->state() != State::kReturned) {
+  while (!parking_ && at < next_fresh_ && messages_.find(at)->state() != State::kReturned) {
     at = messages_.next(at + 1);
   }
   if (at >= next_fresh_) return std::nullopt;
@@ -84,7 +100,7 @@ std::optional<std::uint64_t> MessageLane::first_turn_behind(QueuePosition positi
   for (const Returned& each : returned_.all()) {
     if (each.position > position) first = std::min(first, each.turn);
   }
-  return first;
+  return first == UINT64_MAX ? std::nullopt : std::optional(first);
 }
 
 void MessageLane::clear() {
@@ -93,6 +109,7 @@ void MessageLane::clear() {
   }
   messages_.keep_no_place();
   paged_.clear();
+  parking_.reset();
   departures_.clear();
   returned_ = {};
   arrivals_ = {};
@@ -106,7 +123,7 @@ void MessageLane::clear() {
 // and not while messages are to come back.
 void MessageLane::compact() {
   departures_.shrink_to_fit();  // a replicated queue takes them at the end of the turn
-  if (!messages_.empty() || messages_.keeps_place()) return;
+  if (!messages_.empty() || messages_.keeps_place() || parking_) return;
   if (two_steps_) {
     messages_.start_at(messages_.end(), messages_.end());
     messages_.keep_no_place();

@@ -9,6 +9,10 @@
 //
 // A message that has been delivered keeps its entry, but may become *hollow*: its content is then
 // only on disk. It cannot be taken until it has been filled again.
+//
+// A queue that does not deliver in order *parks* its messages: they lie in front of next_fresh(),
+// and are not ready as far as the lane is concerned. A parked message may be *shelved*: it then has
+// no entry, and is only on disk (message_lane_parking.cc).
 
 #include <algorithm>
 #include <cassert>
@@ -23,6 +27,7 @@
 #include "broker/model/message/message.h"
 #include "broker/model/message/message_batch.h"
 #include "broker/queue/core/arrival_times.h"
+#include "broker/queue/core/shelves.h"
 #include "broker/queue/core/sparse_window.h"
 #include "persistence/message_facts.h"
 #include "persistence/stored_ids.h"
@@ -63,17 +68,23 @@ struct ReadyMessage {
   bool operator==(const ReadyMessage&) const = default;
 };
 
+class MessageLane;
+
 class LaneOwner {
  public:
   virtual ~LaneOwner() = default;
   // Messages are back in memory: what waited for them can be delivered.
   virtual void lane_has_more() = 0;
+  // The message comes from the disk. lane_has_more() follows.
+  virtual void lane_has_read(const Message& /*message*/) {}
+  // The content of this message cannot be read. The message has left unless it is unacknowledged.
+  virtual void lane_has_lost(MessageLane& /*lane*/, QueuePosition /*place*/) {}
 };
 
 class MessageLane {
  public:
   // Leaving: it is decided, and not committed yet; see leave_in_two_steps().
-  enum class State : std::uint8_t { kAbsent, kFresh, kReturned, kUnacked, kLeaving };
+  enum class State : std::uint8_t { kAbsent, kFresh, kReturned, kUnacked, kLeaving, kParked };
 
   // Counts stop growing at 65,535.
   class Entry {
@@ -101,6 +112,9 @@ class MessageLane {
     void set_stored() { flags_ |= kStored; }
     bool is_hollow() const { return (flags_ & kHollow) != 0; }
     void toggle_hollow() { flags_ ^= kHollow; }
+    // The log says that a client may have seen the message.
+    bool is_announced() const { return (flags_ & kAnnounced) != 0; }
+    void set_announced() { flags_ |= kAnnounced; }
     bool on_disk() const { return (flags_ & (kTracked | kStored)) != 0; }
     DeliveryCounts counts() const { return {returned_, acquired_}; }
     void set_counts(DeliveryCounts counts) {
@@ -115,7 +129,8 @@ class MessageLane {
 
    private:
     static constexpr std::uint32_t kMostCounted = 0xFFFF;
-    static constexpr std::uint8_t kRedelivered = 1, kTracked = 2, kStored = 4, kHollow = 8;
+    static constexpr std::uint8_t kRedelivered = 1, kTracked = 2, kStored = 4, kHollow = 8,
+                                  kAnnounced = 16;
 
     // 24 bytes in all: most memory of a queue of small messages in flight.
     std::uint32_t time_low_ = 0;
@@ -134,13 +149,15 @@ class MessageLane {
 
   std::uint64_t ready_count() const { return fresh_ + returned_.size(); }
   std::uint64_t unacked_count() const {
-    return messages_.size() + paged_count_ - ready_count() - leaving_;
+    return messages_.size() + paged_count_ - ready_count() - leaving_ - parked_entries();
   }
   std::uint64_t fresh_count() const { return fresh_; }  // Ready, and not returned.
   std::uint64_t ready_bytes() const { return ready_bytes_; }
   // Of the bodies of what clients have: set_unacked() and settled().
   std::uint64_t unacked_bytes() const { return unacked_bytes_; }
-  std::uint64_t tracked_count() const { return tracked_ + paged_tracked_; }
+  std::uint64_t tracked_count() const {
+    return tracked_ + paged_tracked_ + (parking_ ? parking_->shelves.tracked() : 0);
+  }
   std::uint64_t paged_count() const { return paged_count_; }
   std::uint64_t paged_bytes() const { return paged_bytes_; }
   // The memory of the messages whose removal is not committed yet.
@@ -171,7 +188,7 @@ class MessageLane {
   // Nothing at this position or behind it may go to a client yet; see delivery_horizon.h.
   void set_horizon(QueuePosition end) { horizon_ = end; }
   // REQUIRES: as peek().
-  bool is_at_horizon() const { return peek() >= horizon_; }
+  bool is_at_horizon() const { return peek() >= horizon_ && !parking_; }
   // The entry at a position; null when it is not in memory.
   Entry* find(QueuePosition position) { return messages_.find(position); }
   // What was taken is unacked, and somebody's.
@@ -217,6 +234,60 @@ class MessageLane {
   // Gives back memory that an idle lane does not need.
   void compact();
 
+  // ---- out of order: message_lane_parking.cc ----
+
+  struct Parking {
+    PositionBits parked;
+    Shelves shelves;
+    Shelves leaving;      // These are no longer parked; see leave_in_two_steps().
+    PositionBits wanted;  // The contents of these hollow or shelved messages are to be read.
+    PositionBits pinned;  // These are not shelved, because a client may claim them.
+    std::uint64_t body_bytes = 0, memory = 0;  // Of the parked messages that have an entry.
+    QueuePosition ordered_end = 0;
+  };
+  // Is null unless messages may be parked.
+  const Parking* parking() const { return parking_.get(); }
+  bool is_parking() const { return parking_ != nullptr; }
+  void begin_parking();
+  // Does nothing while a message is parked or shelved.
+  void end_parking();
+  // A message at this place or behind it has been delivered only if it was announced.
+  QueuePosition ordered_end() const { return parking_ ? parking_->ordered_end : next_fresh_; }
+  std::uint64_t parked_count() const { return parking_ ? parking_->parked.size() : 0; }
+  std::uint64_t parked_bytes() const {
+    return parking_ ? parking_->body_bytes + shelved_bytes() : 0;
+  }
+  std::uint64_t parked_memory() const { return parking_ ? parking_->memory : 0; }
+  std::uint64_t shelved_count() const {
+    return parking_ ? parking_->shelves.positions().size() : 0;
+  }
+  std::uint64_t shelved_bytes() const { return parking_ ? parking_->shelves.body_bytes() : 0; }
+  bool is_parked(QueuePosition place) const { return parking_ && parking_->parked.contains(place); }
+  // These four include the messages that are leaving.
+  bool is_shelved(QueuePosition place) const;
+  bool has(QueuePosition place) { return find(place) || is_shelved(place); }
+  // The first message in [from, limit) that has an entry or is shelved, or else `limit`.
+  QueuePosition next_known(QueuePosition from, QueuePosition limit) const;
+  std::optional<QueuePosition> previous_known(QueuePosition end, QueuePosition lowest) const;
+
+  // The rest of this section REQUIRES parking().
+  // Parks the next fresh message, if it has an entry.
+  std::optional<QueuePosition> park_next();
+  // REQUIRES: the entry was just taken.
+  void park(QueuePosition place, Entry& entry);
+  // Like take(). REQUIRES: the message is parked, and has an entry.
+  Entry& unpark(QueuePosition place);
+  void drop_parked();
+  // Returns whether the content is in memory, and otherwise asks for it. REQUIRES: has(place)
+  bool want(QueuePosition place);
+  std::optional<QueuePosition> next_wanted();
+  void pin(QueuePosition place) { parking_->pinned.insert(place); }
+  void unpin_all() { parking_->pinned = {}; }
+  bool may_shelve(QueuePosition place, const Entry& entry) const;
+  // REQUIRES: may_shelve(), and the chunk that ends at `shelf` has the message.
+  void shelve(QueuePosition shelf, QueuePosition place);
+  void unshelve(QueuePosition place, MessageRef message, const MessageFacts& facts, bool tracked);
+
   // ---- many at once: message_lane_batches.cc ----
 
   // Messages without facts, which it takes out of `messages`; the position of the first.
@@ -239,17 +310,11 @@ class MessageLane {
   void note_arrival(QueuePosition position, ArrivalTimes::Tick tick) {
     if (arrivals_.has(tick)) [[likely]]
       return;
-    const QueuePosition begin = messages_.begin();
-    arrivals_.note(position, tick, is_paged() ? begin : messages_.next(begin));
+    begin_tick(position, tick);
   }
   const ArrivalTimes& arrivals() const { return arrivals_; }
   // The first message in memory at `position` or behind it; end(): none.
   QueuePosition next_resident(QueuePosition position) const { return messages_.next(position); }
-  // The last one in [lowest, position).
-  std::optional<QueuePosition> previous_resident(QueuePosition position,
-                                                 QueuePosition lowest) const {
-    return messages_.previous(position, lowest);
-  }
   // What is paged out and ends at `position` or behind it, or begins in front of it. Null: nothing.
   const PagedRange* paged_at_or_behind(QueuePosition position) const;
   const PagedRange* paged_before(QueuePosition position) const;
@@ -316,7 +381,7 @@ class MessageLane {
   void hollow_out(Entry& entry);
   // paged_changed() has to follow.
   void fill(Entry& entry, MessageRef content);
-  // The content of this hollow message cannot be read, so it leaves. paged_changed() has to follow.
+  // The content of this hollow or shelved message cannot be read. paged_changed() has to follow.
   void lose(QueuePosition position);
   std::uint64_t hollow_count() const { return hollow_; }
   std::uint64_t hollow_bytes() const { return hollow_bytes_; }  // Of the bodies.
@@ -353,6 +418,11 @@ class MessageLane {
   bool is_next_hollow();
   void take_out(const Entry& entry);
   void keep_places();
+  bool has_next_fresh();
+  void begin_tick(QueuePosition position, ArrivalTimes::Tick tick);
+  std::uint64_t parked_entries() const { return parked_count() - shelved_count(); }
+  bool remove_shelved(QueuePosition place, std::optional<std::uint64_t> body_bytes, bool tracked);
+  void restart_parking();
   void add_paged(const PagedRange& range);
   PagedRange take_first_paged();
 
@@ -376,6 +446,7 @@ class MessageLane {
   std::vector<PositionRun> departures_;
   ReturnedInTurn returned_;
   ArrivalTimes arrivals_;
+  std::unique_ptr<Parking> parking_;
 };
 
 // What every message goes through stands here, so that it becomes part of the core's loops.
@@ -393,10 +464,13 @@ class MessageLane {
 }
 
 inline bool MessageLane::has_next_entry() {
-  if (!returned_.empty()) return true;
+  return !returned_.empty() || has_next_fresh();
+}
+
+inline bool MessageLane::has_next_fresh() {
   if (fresh_ == 0) return false;
   const QueuePosition limit = paged_.empty() ? messages_.end() : paged_.front().first;
-  if (next_fresh_ < limit) next_fresh_ = std::min(messages_.next(next_fresh_), limit);
+  if (next_fresh_ < limit) next_fresh_ = messages_.next(next_fresh_, limit);
   return next_fresh_ < limit;
 }
 

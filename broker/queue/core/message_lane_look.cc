@@ -6,6 +6,11 @@
 
 namespace coney {
 
+void MessageLane::begin_tick(QueuePosition position, ArrivalTimes::Tick tick) {
+  messages_.limit_span(messages_.size() + paged_count_);
+  arrivals_.note(position, tick, next_known(0, is_paged() ? first_paged().first : end()));
+}
+
 const PagedRange* MessageLane::paged_at_or_behind(QueuePosition position) const {
   const auto at = std::lower_bound(
       paged_.begin(), paged_.end(), position,
@@ -26,16 +31,23 @@ std::uint64_t MessageLane::remove_ready(const std::vector<ReadyMessage>& message
   for (const ReadyMessage& message : messages) {
     const QueuePosition position = message.position;
     Entry* entry = messages_.find(position);
+    if (!entry && remove_shelved(position, message.body_bytes, message.persistent)) {
+      departures_.push_back({position, 1});
+      ++removed;
+    }
     if (!entry || entry->state() == State::kUnacked || entry->state() == State::kLeaving) continue;
-    ready_bytes_ -= entry->message->body().size();
-    if (entry->state() == State::kReturned) {
+    if (entry->state() == State::kParked) {
+      unpark(position);
+    } else if (entry->state() == State::kReturned) {
+      ready_bytes_ -= entry->message->body().size();
       had_returned = true;
     } else {
+      ready_bytes_ -= entry->message->body().size();
       --fresh_;
       resident_bytes_ -= entry->message->size();
     }
     erase(position, *entry);
-    if (entry->state() == State::kLeaving) left({position, 1});  // not between those that are ready
+    left({position, 1});  // not between those that are ready
     ++removed;
   }
   if (!had_returned) return removed;

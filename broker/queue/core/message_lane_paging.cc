@@ -76,6 +76,7 @@ PagedRange MessageLane::take_first_paged() {
 
 void MessageLane::put_back(QueuePosition position, MessageRef message, const MessageFacts& facts,
                            bool tracked, bool stored) {
+  owner_.lane_has_read(*message);
   ready_bytes_ += message->body().size();
   resident_bytes_ += message->size();
   tracked_ += tracked ? 1 : 0;
@@ -127,6 +128,7 @@ void MessageLane::hollow_out(Entry& entry) {
   const std::uint64_t size = entry.message->size();
   entry.message = MessageBuilder::stand_in_for(*entry.message);
   if (entry.state() == State::kFresh) resident_bytes_ -= size - entry.message->size();
+  if (entry.state() == State::kParked) parking_->memory -= size - entry.message->size();
   entry.toggle_hollow();
 }
 
@@ -142,14 +144,17 @@ void MessageLane::fill(Entry& entry, MessageRef content) {
   const std::uint64_t growth = content->size() - entry.message->size();
   if (entry.state() == State::kFresh) resident_bytes_ += growth;
   if (entry.state() == State::kLeaving) leaving_bytes_ += growth;
+  if (entry.state() == State::kParked) parking_->memory += growth;
   entry.message = std::move(content);
   entry.toggle_hollow();
 }
 
 void MessageLane::lose(QueuePosition position) {
-  assert(find(position)->is_hollow());
+  assert(is_shelved(position) || find(position)->is_hollow());
+  if (parking_) parking_->wanted.erase(position);
   if (position == awaited_content_) return erase(position, *find(position));
   remove_ready({{.position = position}});
+  owner_.lane_has_lost(*this, position);
 }
 
 // ---- a restart ----
@@ -158,6 +163,7 @@ void MessageLane::restore(QueuePosition begin, QueuePosition end) {
   assert(messages_.empty() && !is_paged() && begin <= end);
   messages_.start_at(begin, end);
   next_fresh_ = begin;
+  if (parking_) parking_->ordered_end = begin;
 }
 
 void MessageLane::resize_paged(QueuePosition last, std::uint64_t body_bytes) {

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "broker/queue/core/delay_ladder.h"
+#include "broker/queue/core/message_sorter.h"
 
 namespace coney {
 namespace {
@@ -29,6 +30,7 @@ QueueCore::QueueCore(QueueSink& sink, QueueSettingsPtr settings)
       quorum_(settings_->type == QueueType::kQuorum),
       relays_(settings_->relays()),
       lanes_(*this, quorum_),
+      choice_(lanes_, sink, *settings_),
       consumers_(sharing_of(*settings_)),
       clock_(lanes_, sink, relays_),
       limit_(quorum_) {
@@ -39,13 +41,16 @@ void QueueCore::take_settings(QueueSettingsPtr settings) {
   settings_ = std::move(settings);
   clock_.note_ttl(settings_->message_ttl);
   limit_.take_settings(*settings_);
+  choice_.take_settings(*settings_);
   lacks_ttl_ = !settings_->message_ttl;
   delivery_limit_ =
       settings_->delivery_limit.value_or(quorum_ ? QueueSettings::kQuorumDeliveryLimit : -1);
 }
 
 void QueueCore::change_settings(QueueSettingsPtr settings) {
+  const bool had_rules = choice_.has_rules();
   take_settings(std::move(settings));
+  if (had_rules || choice_.has_rules()) dispatch();
   shorten();
 }
 
@@ -71,8 +76,9 @@ std::uint64_t QueueCore::expiry_of(const Message& message) const {
 // Of every message: it becomes a part of both that call it.
 inline QueuePosition QueueCore::append(MessageLane& to, Level level, MessageRef&& message,
                                        bool tracked, const MessageFacts& facts) {
+  choice_.note(*message, leads_);
   const QueuePosition place = to.append(std::move(message), tracked, facts);
-  if (!consumers_.empty()) dispatch();
+  if (!consumers_.empty() || choice_.has_rules()) dispatch();
   if (limit_.is_set() || is_timed()) [[unlikely]] {
     if (facts.time != 0 && consumers_await_disk())
       kept_waiting_from_ = std::min(kept_waiting_from_, facts.time);
@@ -143,18 +149,18 @@ bool QueueCore::consumers_await_disk() {
 
 bool QueueCore::is_full_for(std::size_t body_bytes) {
   const LengthLimit::Amount& under_way = limit_.under_way();
-  const std::uint64_t count = ready_count() + under_way.count;
+  const std::uint64_t count = length() + under_way.count;
   const std::uint64_t bytes = ready_bytes() + under_way.bytes;
   if (!limit_.is_full_for({count, bytes}, body_bytes)) return false;
   // In a replicated queue, ready messages may only be waiting for the horizon.
   if (under_way.count == 0 && !lanes_.leaves_in_two_steps() && !consumers_await_disk()) return true;
-  const std::uint64_t left = beyond_credit(count);
+  const std::uint64_t left = retries_.size() + beyond_credit(count - retries_.size());
   return left == count || limit_.is_full_for({left, bytes / count * left}, body_bytes);
 }
 
 bool QueueCore::would_drop_for(std::size_t body_bytes) const {
   if (!limit_.drops_head()) return false;
-  const std::uint64_t count = ready_count() + limit_.under_way().count + 1;
+  const std::uint64_t count = length() + limit_.under_way().count + 1;
   return limit_.is_exceeded_by(count, ready_bytes() + limit_.under_way().bytes + body_bytes) &&
          (count > 1 || beyond_credit(1) != 0);
 }
@@ -163,7 +169,18 @@ bool QueueCore::would_drop_for(std::size_t body_bytes) const {
 // consumers have room for. Returns the number of the others.
 std::uint64_t QueueCore::beyond_credit(std::uint64_t count) const {
   if (paused_ || held_) return count;  // A new leader is about to deliver.
-  return consumers_.beyond_credit(count);
+  if (!choice_.has_rules()) return consumers_.beyond_credit(count);
+  // Under a rate, at most one message is sure to go at once.
+  const std::uint64_t most = settings_->delivery_interval == 0
+                                 ? count
+                                 : std::min<std::uint64_t>(count, ready_count() == 0 ? 1 : 0);
+  const std::uint64_t under_way = limit_.under_way().count;
+  const std::uint64_t hindered =
+      lanes_.parked_count() +
+      (choice_.sorter() ? under_way - choice_.sorter()->unhindered_of(under_way) : 0);
+  const std::uint64_t free = std::min(most, count - std::min(count, hindered));
+  return count - free +
+         std::min(free, consumers_.beyond_credit(free + choice_.announcements().size()));
 }
 
 // Only the message at the head of a queue expires.
@@ -173,7 +190,7 @@ bool QueueCore::will_expire_on_arrival(QueueLevel level, const MessageFacts& fac
   std::uint64_t ahead = limit_.under_way().count;
   lanes_.for_each([&](Level other, const MessageLane& lane) {
     const std::uint64_t returned = lane.ready_count() - lane.fresh_count();
-    ahead += other >= level ? lane.ready_count() : quorum_ ? returned : 0;
+    ahead += other >= level ? lane.ready_count() + lane.parked_count() : quorum_ ? returned : 0;
   });
   // The consumers' credit goes to the earlier messages first, whatever their priority.
   return beyond_credit(ahead) == 0 &&
@@ -194,6 +211,7 @@ void QueueCore::lane_has_more() {
   dispatch_as_of(std::max(kept_waiting_from_, clock_.now() - std::min(clock_.now(), kLongestRead)));
   if (!consumers_await_disk()) kept_waiting_from_ = UINT64_MAX;
   if (limit_.is_set()) shorten();
+  if (choice_.sorter()) expire();
 }
 
 void QueueCore::dispatch_as_of(std::uint64_t time) {
@@ -203,22 +221,81 @@ void QueueCore::dispatch_as_of(std::uint64_t time) {
   clock_.assume(now);
 }
 
+// A TTL of 0 still lets a message go to who waits for it, however long its commit has taken.
+bool QueueCore::is_too_old(Candidate message) {
+  const std::uint64_t time = message.lane->find(message.place)->time();
+  return time != 0 && time < clock_.now() &&
+         arriving_ != lanes_.position(*message.lane, message.place);
+}
+
 void QueueCore::dispatch() {
-  if (stopped_) [[unlikely]]
-    return;
-  while (MessageLane* lane = lanes_.next()) {
+  if (choice_.has_rules()) [[unlikely]]
+    return dispatch_by_rules();
+  if (!stopped_) [[likely]]
+    deliver_all<false>();
+}
+
+template <bool has_rules>
+inline void QueueCore::deliver_all() {
+  while (MessageLane* lane = has_rules ? choice_.next() : lanes_.next()) {
     ConsumerTable::Ring* ring = consumers_.next_ring();
     if (!ring || (lanes_.leaves_in_two_steps() && lane->is_at_horizon())) return;
     if (retries_.expects_any() && sets_next_aside(*lane)) [[unlikely]]
       continue;
-    // A TTL of 0 still lets a message go to who waits for it, however long its commit has taken.
-    if (lane->is_timed() && clock_.now() != 0 && ExpiryClock::is_expired(*lane, clock_.now() - 1) &&
-        arriving_ != lanes_.position(*lane, lane->peek())) {
-      if (!let_die(*lane, DeathReason::kExpired)) return;
+    if (lane->is_timed() && is_too_old({lane, lane->peek()})) {
+      if (!let_die({lane, lane->peek()}, DeathReason::kExpired)) return;
+    } else if (!has_rules || choice_.may_deliver()) {
+      deliver_next<has_rules>(*lane, *ring);
     } else {
-      deliver_next(*lane, *ring);
+      return;
     }
   }
+}
+
+[[gnu::noinline]] void QueueCore::dispatch_by_rules() {
+  const auto is_wanted = [this] {
+    const std::uint64_t offered = choice_.offered_count();
+    return (offered == 0 && choice_.sorter()->has_getter()) ||
+           (!paused_ && consumers_.beyond_credit(offered + 1) == 0);
+  };
+  do {
+    choice_.update(leads_);
+    if (!stopped_) deliver_all<true>();
+  } while (!idle_ && choice_.sorter() && is_wanted() && offer_next());
+  choice_.expiry_of(choice_.oldest(), clock_);  // This asks the disk for the message if need be.
+}
+
+// Returns false if nothing has changed.
+bool QueueCore::offer_next() {
+  const Candidate next = choice_.next_to_offer();
+  if (!next) return false;
+  if (is_too_old(next)) return let_die(next, DeathReason::kExpired);
+  if (Entry* entry = choice_.sorter()->take(lanes_.position(*next.lane, next.place)))
+    choice_.offer(next, *entry);
+  return true;
+}
+
+void QueueCore::announced(std::uint64_t end) {
+  kept_waiting_from_ = std::min(kept_waiting_from_, choice_.announced(end));
+  lane_has_more();
+}
+
+void QueueCore::lane_has_lost(MessageLane& lane, QueuePosition place) {
+  choice_.forget(lanes_.position(lane, place), nullptr);
+}
+
+// A consumer that has room would get the message first.
+bool QueueCore::prepare_get(bool even_paused) {
+  if (choice_.sorter()) choice_.sorter()->note_getter(false);
+  follow_rules();
+  if (idle_ || (paused_ ? !even_paused : consumers_.next_ring() != nullptr)) return true;
+  for (expire(); choice_.sorter() && !choice_.next(); expire()) {
+    if (!choice_.has_more()) return true;
+    if (choice_.offered_count() == 0 && offer_next()) continue;
+    choice_.sorter()->note_getter(choice_.offered_count() == 0);
+    return false;
+  }
+  return true;
 }
 
 // To a consumer that takes turns with no other.
@@ -237,11 +314,12 @@ void QueueCore::dispatch() {
 }
 
 // Something to the consumer whose turn it is, or the consumer out of the list.
+template <bool has_rules>
 [[gnu::flatten]] void QueueCore::deliver_next(MessageLane& lane, ConsumerTable::Ring& ring) {
   ConsumerTable::Turn turn(consumers_, ring);
   const bool no_ack = turn.options().no_ack;
   if (!sink_.admit(turn.options())) return turn.pause();
-  if (turn.is_alone() && lane.has_batch()) {
+  if (!has_rules && turn.is_alone() && lane.has_batch()) {
     if (const std::uint64_t bytes = sink_.room_for_batch(turn.options()))
       return deliver_batch(lane, turn.index(), bytes);
   }
@@ -249,6 +327,7 @@ void QueueCore::dispatch() {
   Entry& entry = lane.take(place);
   const MessageFacts facts = entry.facts();
   const QueuePosition position = lanes_.position(lane, place);
+  if constexpr (has_rules) choice_.delivered(position, no_ack);
   if (no_ack) {
     MessageRef message = lane.take_content(entry);
     lane.erase(place, entry);
@@ -263,14 +342,15 @@ void QueueCore::dispatch() {
 std::optional<QueueDelivery> QueueCore::get(bool no_ack, bool even_paused) {
   if (!defers_deaths_) expire();  // Otherwise the head could move past the horizon.
   if (idle_ || settings_->is_of_exchange() || (paused_ && !even_paused)) return std::nullopt;
-  MessageLane* lane = lanes_.next();
-  if (!lane || has_expired_head()) return std::nullopt;
-  assert(!lane->is_at_horizon());
+  MessageLane* lane = choice_.next();
+  if (!lane || has_expired_head() || !choice_.may_deliver()) return std::nullopt;
+  if (lane->is_at_horizon()) return std::nullopt;  // The last parked message has just expired.
   QueueDelivery delivery;
   QueuePosition place;
   Entry& entry = lane->take(place);
   delivery.position = lanes_.position(*lane, place);
   delivery.facts = entry.facts();
+  choice_.delivered(delivery.position, no_ack);
   if (no_ack) {
     delivery.message = lane->take_content(entry);
     lane->erase(place, entry);
@@ -280,6 +360,7 @@ std::optional<QueueDelivery> QueueCore::get(bool no_ack, bool even_paused) {
   }
   // A quorum queue finds out about the next one only when it is wanted.
   if (!quorum_) expire();
+  follow_rules();
   delivery.ready_left = ready_count();
   return delivery;
 }
@@ -320,7 +401,7 @@ std::optional<LinkNotice> QueueCore::answer_question(const ConsumerKey& key) {
   const ConsumerTable::Index index = find_link(key);
   const LinkCredit& link = consumers_.link(index);
   const bool is_waiting = consumers_.is_waiting(index);
-  const bool gets_more = link.left() != 0 && ready_count() != 0 && !paused_ && !is_waiting;
+  const bool gets_more = link.left() != 0 && choice_.has_more() && !paused_ && !is_waiting;
   if (link.grant.drain && gets_more) return std::nullopt;
   return consumers_.answer(index, quorum_ && is_waiting ? 0 : ready_count());
 }
@@ -353,6 +434,8 @@ void QueueCore::acknowledge(QueuePosition first, std::uint64_t count) {
       const std::uint32_t holder = entry->holder;
       done = lane->acknowledge({at, end - at}, holder);
       consumers_.settled(holder, done);
+      for (std::uint64_t n = 0; choice_.sorter() && n != done; ++n)
+        choice_.forget(at_level(level_of(first), at + n), nullptr);
     }
     at += done;
   }
@@ -396,10 +479,15 @@ bool QueueCore::is_overtaken(QueuePosition first, std::uint64_t count) {
   const Entry* returning = lane ? lane->find(place_of(first)) : nullptr;
   if (!returning) return true;
   const QueuePosition end = place_of(first) + count;
-  if (lane->next_fresh() > end + kLongestLook) return true;
-  for (QueuePosition at = end; at < lane->next_fresh(); ++at) {
+  QueuePosition rivals = choice_.sorter() ? 0 : lane->next_fresh();
+  for (std::uint64_t n = 0; choice_.sorter() && n != count; ++n)
+    rivals = std::max(rivals, choice_.sorter()->end_of_rivals(first + n));
+  if (rivals > end + kLongestLook) return true;
+  for (QueuePosition at = end; at < rivals; ++at) {
+    if (lane->is_parked(at)) continue;
     const Entry* later = lane->find(at);
     if (!later || later->redelivered()) return true;
+    if (later->state() == State::kUnacked && later->holder == holders::kAnnounced) continue;
     const bool is_with_same = later->state() == State::kUnacked &&
                               later->holder == returning->holder && later->holder != kNobody;
     if (!is_with_same && later->state() != State::kReturned) return true;
@@ -442,22 +530,30 @@ void QueueCore::give_back(MessageLane& lane, QueuePosition place, Entry& entry, 
   retries_.add(lanes_.position(lane, place), delay);
 }
 
-// A delivery time may lie years ahead, and nothing else would remove such a message.
 std::uint64_t QueueCore::purge() {
-  const std::vector<QueuePosition> scheduled = retries_.take_scheduled();
-  retries_.forget_expected();
-  for (const QueuePosition position : scheduled) {
+  const std::vector<QueuePosition> delayed = retries_.take_all();
+  for (const QueuePosition position : delayed) {
+    choice_.forget(position, nullptr);
     MessageLane& lane = lanes_.of(position);
     Entry& entry = *lane.find(place_of(position));
     delayed_bytes_ -= entry.message->body().size();
     lane.erase(place_of(position), entry);
   }
-  return scheduled.size() + lanes_.purge();
+  const std::uint64_t purged = delayed.size() + choice_.purge();
+  follow_rules();
+  return purged;
 }
 
 std::uint64_t QueueCore::remove(Level level, const std::vector<ReadyMessage>& messages) {
   MessageLane* lane = lanes_.find(level);
-  return lane ? lane->remove_ready(messages) : 0;
+  if (!lane) return 0;
+  const std::uint64_t removed = lane->remove_ready(messages);
+  for (const ReadyMessage& each : messages) {
+    if (choice_.sorter() && !lane->has(each.position))
+      choice_.forget(at_level(level, each.position), nullptr);
+  }
+  follow_rules();
+  return removed;
 }
 
 void QueueCore::pause(bool paused) {
@@ -500,13 +596,16 @@ void QueueCore::start_over() {
   delayed_bytes_ = 0;
   dying_.clear();
   lanes_.for_each([](Level, MessageLane& lane) { lane.start_over(); });
+  choice_.start_over();
 }
 
 bool QueueCore::claim(QueuePosition position, const ConsumerKey* consumer) {
   assert(!leads_);
   const ConsumerTable::Index index = consumer ? consumers_.find(*consumer) : kNobody;
   MessageLane* lane = lanes_.find(level_of(position));
+  if (lane && choice_.needs_sorting()) choice_.begin_sorting().prepare_claim(position);
   if (!lane || !lane->claim(place_of(position), index)) return false;
+  if (choice_.sorter()) choice_.sorter()->claimed(position);
   if (index != kNobody) consumers_.claimed(index);
   return true;
 }
@@ -517,12 +616,13 @@ void QueueCore::clear() {
 }
 
 QueueCore::Whose QueueCore::whose(const Entry& entry) const {
-  if (entry.holder == kDead) return Whose::kDead;
-  return entry.holder == kDelayed ? Whose::kDelayed : Whose::kClients;
+  if (entry.holder == holders::kDead) return Whose::kDead;
+  if (entry.holder == holders::kAnnounced) return Whose::kAnnounced;
+  return entry.holder == holders::kDelayed ? Whose::kDelayed : Whose::kClients;
 }
 
 const ConsumerKey* QueueCore::holder(const Entry& entry) const {
-  if (entry.holder == kNobody || is_nobodys(entry.holder)) return nullptr;
+  if (entry.holder == kNobody || !holders::is_client(entry.holder)) return nullptr;
   return &consumers_.key(entry.holder);
 }
 

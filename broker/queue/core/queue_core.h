@@ -7,9 +7,9 @@
 // to its old place; in a quorum queue it stands in front of all others, in the order of its return.
 // Consumers of the highest x-priority that have room take turns, message by message.
 //
-// The state is in five parts: the messages (LaneSet), the consumers (ConsumerTable), the time to
-// live (ExpiryClock), the length (LengthLimit) and the retries (DelayedRetries). This class has the
-// decisions that involve several of them.
+// The state is in six parts: the messages (LaneSet), the choice of the next one (MessageChoice),
+// the consumers (ConsumerTable), the time to live (ExpiryClock), the length (LengthLimit) and the
+// retries (DelayedRetries). This class has the decisions that involve several of them.
 
 #include <cstdint>
 #include <list>
@@ -24,8 +24,10 @@
 #include "broker/queue/core/consumer_table.h"
 #include "broker/queue/core/delayed_retries.h"
 #include "broker/queue/core/expiry_clock.h"
+#include "broker/queue/core/holders.h"
 #include "broker/queue/core/lane_set.h"
 #include "broker/queue/core/length_limit.h"
+#include "broker/queue/core/message_choice.h"
 #include "broker/queue/core/queue_sink.h"
 
 namespace coney {
@@ -61,6 +63,10 @@ class QueueCore final : private LaneOwner {
   const LaneSet& lanes() const { return lanes_; }
   void horizon_moved() { dispatch(); }
   const ConsumerTable& consumers() const { return consumers_; }
+  MessageChoice& choice() { return choice_; }
+  const MessageChoice& choice() const { return choice_; }
+  // See MessageChoice::announced().
+  void announced(std::uint64_t end);
 
   const QueueSettings& settings() const { return *settings_; }
   // What is new about length and delivery holds at once, a TTL for messages that come.
@@ -69,11 +75,14 @@ class QueueCore final : private LaneOwner {
   void set_declared_ttl(std::optional<std::int64_t> ttl) { clock_.set_declared_ttl(ttl); }
   // The time of all that follows, in milliseconds since 1970. Messages expire by it. It falls when
   // the clock is set back.
-  void set_time(std::uint64_t now) { clock_.set(now); }
+  void set_time(std::uint64_t now) {
+    clock_.set(now);
+    choice_.set_time(now);
+  }
   // The same of a clock that nobody sets, in milliseconds since whenever: for what is delayed.
   void set_steady_time(std::uint64_t now) { retries_.set_time(now); }
   // Time matters to messages that are there, or to this one.
-  bool is_timed() const { return lanes_.is_timed() || !retries_.empty(); }
+  bool is_timed() const { return lanes_.is_timed() || !retries_.empty() || choice_.has_rules(); }
   // Time matters to what is given back.
   bool delays_retries() const { return settings_->delayed_retry != DelayedRetry::kDisabled; }
   bool has_ttl(const Message& message) const { return has_expiration(message) || !lacks_ttl_; }
@@ -86,15 +95,27 @@ class QueueCore final : private LaneOwner {
     return {.returned = consumer.has_link_credit ? counts.returned : 0};
   }
 
-  std::uint64_t ready_count() const { return lanes_.ready_count(); }
+  std::uint64_t ready_count() const {
+    return lanes_.ready_count() +
+           (choice_.has_rules() ? lanes_.parked_count() - choice_.waiting_count() : 0);
+  }
   std::uint64_t unacked_count() const { return lanes_.unacked_count() - dead_ - retries_.size(); }
-  std::uint64_t ready_bytes() const { return lanes_.ready_bytes(); }
-  std::uint64_t delayed_count() const { return retries_.size(); }
-  std::uint64_t delayed_bytes() const { return delayed_bytes_; }  // Of the bodies.
+  // As in RabbitMQ, this includes the bodies of delayed messages.
+  std::uint64_t ready_bytes() const {
+    return lanes_.ready_bytes() + delayed_bytes_ +
+           (choice_.has_rules() ? lanes_.parked_bytes() : 0);
+  }
+  // The messages that wait for a retry or for their delivery time.
+  std::uint64_t delayed_count() const { return retries_.size() + choice_.waiting_count(); }
+  // A length limit is about this number.
+  std::uint64_t length() const {
+    return lanes_.ready_count() + retries_.size() +
+           (choice_.has_rules() ? lanes_.parked_count() : 0);
+  }
   // A consumer has room for the next message, or a length limit would drop that message.
   bool wants_next() const {
     return (!paused_ && consumers_.has_listed(INT32_MIN)) ||
-           (limit_.drops_head() && limit_.is_exceeded_by(ready_count(), ready_bytes()));
+           (limit_.drops_head() && limit_.is_exceeded_by(length(), ready_bytes()));
   }
   // Hollow messages have died, and wait for their contents.
   bool has_dying() const { return !dying_.empty(); }
@@ -157,6 +178,8 @@ class QueueCore final : private LaneOwner {
   // Returns nullopt while a drain waits for deliveries. REQUIRES: has_question(key)
   std::optional<LinkNotice> answer_question(const ConsumerKey& key);
 
+  // Precedes get() while the queue sorts. Returns false if the answer has to wait for the disk.
+  bool prepare_get(bool even_paused);
   // basic.get. With `no_ack` the message leaves the queue. nullopt also when the next message is
   // paged out. REQUIRES: !is_at_horizon() after expire().
   std::optional<QueueDelivery> get(bool no_ack, bool even_paused = false);
@@ -193,7 +216,7 @@ class QueueCore final : private LaneOwner {
   // A dead letter that was kept need not be kept any longer.
   void release_dead(QueuePosition position);
 
-  // Drops every ready or scheduled message, returns how many.
+  // Drops every ready or delayed message, returns how many.
   std::uint64_t purge();
   // Drops those of these (ascending) that are ready and in memory, returns how many.
   std::uint64_t remove(Level level, const std::vector<ReadyMessage>& messages);
@@ -217,11 +240,16 @@ class QueueCore final : private LaneOwner {
   // Forgets all messages, too.
   void clear();
   // What became of an unacked message, and who has it; null: no consumer.
-  enum class Whose : std::uint8_t { kClients, kDelayed, kDead };
+  enum class Whose : std::uint8_t { kClients, kDelayed, kDead, kAnnounced };
   Whose whose(const MessageLane::Entry& entry) const;
   const ConsumerKey* holder(const MessageLane::Entry& entry) const;
   // Lets go of what is too old, and gives what was delayed another try.
   void expire();
+  // Delivers what the passing of time, or a message that has left, allows under the rules.
+  void follow_rules() {
+    if (choice_.has_rules()) [[unlikely]]
+      dispatch();
+  }
   // When expire() will have something to do, by either clock; nullopt: not by itself.
   std::optional<std::uint64_t> next_expiry();
   std::optional<std::uint64_t> next_retry() const { return retries_.next_time(); }
@@ -238,27 +266,31 @@ class QueueCore final : private LaneOwner {
   using Entry = MessageLane::Entry;
   using State = MessageLane::State;
 
-  // Who holds an unacked message beside consumers.
-  static constexpr std::uint32_t kNobody = ConsumerTable::kNobody;  // basic.get
-  static constexpr std::uint32_t kDead = 0xFFFFFFFE;                // until release_dead()
-  static constexpr std::uint32_t kDelayed = 0xFFFFFFFD;             // until it is tried again
+  static constexpr std::uint32_t kNobody = ConsumerTable::kNobody;
 
-  static bool is_nobodys(std::uint32_t holder) { return holder == kDead || holder == kDelayed; }
   static bool is_with_client(const Entry* entry) {
-    return entry && entry->state() == State::kUnacked && !is_nobodys(entry->holder);
+    return entry && entry->state() == State::kUnacked && holders::is_client(entry->holder);
   }
 
   QueuePosition append(MessageLane& to, Level level, MessageRef&& message, bool tracked,
                        const MessageFacts& facts);
   void lane_has_more() override;
+  void lane_has_read(const Message& message) override { choice_.note(message, leads_); }
+  void lane_has_lost(MessageLane& lane, QueuePosition place) override;
   void dispatch();
+  void dispatch_by_rules();
+  template <bool has_rules>
+  void deliver_all();
+  bool offer_next();
+  bool is_too_old(Candidate message);
   void dispatch_as_of(std::uint64_t time);
+  template <bool has_rules>
   void deliver_next(MessageLane& lane, ConsumerTable::Ring& ring);
   void deliver_batch(MessageLane& lane, ConsumerTable::Index index, std::uint64_t bytes);
   MessageLane* first_due();
   void take_settings(QueueSettingsPtr settings);
   std::uint64_t expiry_of(const Message& message) const;
-  bool let_die(MessageLane& lane, DeathReason reason);
+  bool let_die(Candidate message, DeathReason reason);
   void die(MessageLane& lane, QueuePosition place, Entry& entry, DeathReason reason);
   void die_now(MessageLane& lane, QueuePosition place, Entry& entry, DeathReason reason);
   void finish_deaths();
@@ -277,6 +309,7 @@ class QueueCore final : private LaneOwner {
   bool survives_return(MessageLane& lane, QueuePosition place, Entry& entry, Return how);
   void give_back(MessageLane& lane, QueuePosition place, Entry& entry, Return how);
   bool sets_next_aside(MessageLane& lane);
+  bool is_measuring();
   void set_scheduled_aside();
   ConsumerTable::Index find_link(const ConsumerKey& key) const;
   template <typename Visit>
@@ -297,6 +330,7 @@ class QueueCore final : private LaneOwner {
   std::uint64_t kept_waiting_from_ = UINT64_MAX;
 
   LaneSet lanes_;
+  MessageChoice choice_;
   ConsumerTable consumers_;
   ExpiryClock clock_;
   LengthLimit limit_;

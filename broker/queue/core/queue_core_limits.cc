@@ -1,7 +1,9 @@
 #include <cassert>
+#include <cmath>
 #include <utility>
 
 #include "broker/model/arguments/value_check.h"
+#include "broker/queue/core/message_sorter.h"
 #include "broker/queue/core/queue_core.h"
 
 // Messages that may not stay, and those that have to wait before they are tried again.
@@ -24,29 +26,30 @@ void QueueCore::resume_deaths() {
 }
 
 bool QueueCore::has_expired_head() {
-  MessageLane* lane = defers_deaths_ ? lanes_.next() : nullptr;
+  MessageLane* lane = defers_deaths_ ? choice_.next() : nullptr;
   return lane && ExpiryClock::is_expired(*lane, clock_.now());
 }
 
-// False: the message has to stay for now. REQUIRES: lane.has_next()
-bool QueueCore::let_die(MessageLane& lane, DeathReason reason) {
-  assert(lane.has_next());
+// False: the message has to stay for now. REQUIRES: it is parked, or the next of its lane.
+bool QueueCore::let_die(Candidate message, DeathReason reason) {
   if (!has_room_for_deaths()) {
     defers_deaths_ = true;
     return false;
   }
-  QueuePosition place;
-  Entry& entry = lane.take(place);
-  die(lane, place, entry, reason);
+  auto& [lane, place] = message;
+  assert(lane->is_parked(place) || lane->peek() == place);
+  Entry& entry = lane->is_parked(place) ? lane->unpark(place) : lane->take(place);
+  die(*lane, place, entry, reason);
   return true;
 }
 
 // Later deaths wait behind those of hollow messages, and do not overtake older messages.
 void QueueCore::die(MessageLane& lane, QueuePosition place, Entry& entry, DeathReason reason) {
+  choice_.forget(lanes_.position(lane, place), &entry);
   if (!settings_->dead_letter_exchange || (!entry.is_hollow() && dying_.empty()))
     return die_now(lane, place, entry, reason);
   entry.set_state(State::kUnacked);
-  entry.holder = kDead;
+  entry.holder = holders::kDead;
   ++dead_;
   if (dying_.empty()) lane.awaited_content() = place;
   dying_.emplace_back(lanes_.position(lane, place), reason);
@@ -84,7 +87,7 @@ void QueueCore::die_now(MessageLane& lane, QueuePosition place, Entry& entry, De
                     entry.facts(), entry.message};
   if (letter.kept) {
     entry.set_state(State::kUnacked);
-    entry.holder = kDead;
+    entry.holder = holders::kDead;
     ++dead_;
   } else {
     lane.erase(place, entry);
@@ -95,7 +98,7 @@ void QueueCore::die_now(MessageLane& lane, QueuePosition place, Entry& entry, De
 void QueueCore::release_dead(QueuePosition position) {
   MessageLane* lane = lanes_.find(level_of(position));
   Entry* entry = lane ? lane->find(place_of(position)) : nullptr;
-  if (!entry || entry->state() != State::kUnacked || entry->holder != kDead) return;
+  if (!entry || entry->state() != State::kUnacked || entry->holder != holders::kDead) return;
   --dead_;
   lane->erase(place_of(position), *entry);
 }
@@ -108,17 +111,20 @@ void QueueCore::expire() {
     return;
   if (retries_.expects_any()) [[unlikely]]
     set_scheduled_aside();
-  MessageLane* lane = lanes_.next();
-  for (; lane && lane->is_timed() && clock_.due_time(*lane) <= clock_.now(); lane = lanes_.next()) {
-    if (!let_die(*lane, DeathReason::kExpired)) return;
+  if (!lanes_.is_timed()) return;
+  bool has_expired = false;
+  for (Candidate oldest = choice_.oldest(); choice_.expiry_of(oldest, clock_) <= clock_.now();
+       oldest = choice_.oldest()) {
+    if (!choice_.load(oldest) || !let_die(oldest, DeathReason::kExpired)) break;
+    has_expired = true;
     if (retries_.expects_any()) set_scheduled_aside();
   }
+  if (has_expired) follow_rules();
 }
 
 std::optional<std::uint64_t> QueueCore::next_expiry() {
-  MessageLane* lane = idle_ || relays_ || defers_deaths_ ? nullptr : lanes_.next();
-  if (!lane || !lane->is_timed()) return std::nullopt;
-  const std::uint64_t time = clock_.due_time(*lane);
+  if (idle_ || relays_ || defers_deaths_) return std::nullopt;
+  const std::uint64_t time = choice_.expiry_of(choice_.oldest(), clock_);
   return time == UINT64_MAX ? std::nullopt : std::optional(time);
 }
 
@@ -159,16 +165,19 @@ std::uint64_t QueueCore::delay_of(const Entry& entry, Return how) const {
       which == (how == Return::kFailed ? DelayedRetry::kFailed : DelayedRetry::kReturned);
   const bool was_seen = how == Return::kGivenBack || how == Return::kFailed;
   if (!wanted || !was_seen || settings_->delayed_retry_min <= 0) return 0;
-  const std::int64_t longest =
-      settings_->delayed_retry_max > 0 ? settings_->delayed_retry_max : kMaxMilliseconds;
-  const std::int64_t times = entry.counts().acquired;
-  return static_cast<std::uint64_t>(settings_->delayed_retry_min > longest / times
-                                        ? longest
-                                        : settings_->delayed_retry_min * times);
+  // RabbitMQ's delay grows only with failed deliveries, and only if there is a maximum.
+  const auto least = static_cast<double>(settings_->delayed_retry_min);
+  const double factor = settings_->delayed_retry_multiplier;
+  const std::int64_t most = settings_->delayed_retry_max;
+  const double delay = factor != 0 ? least * std::pow(factor, entry.counts().acquired - 1)
+                       : most > 0  ? least * std::max(entry.counts().returned, 1U)
+                                   : least;
+  const std::int64_t longest = most > 0 ? std::min(most, kMaxMilliseconds) : kMaxMilliseconds;
+  return static_cast<std::uint64_t>(std::min(delay, static_cast<double>(longest)));
 }
 
 void QueueCore::set_delayed(Entry& entry) {
-  entry.holder = kDelayed;
+  entry.holder = holders::kDelayed;
   delayed_bytes_ += entry.message->body().size();
 }
 
@@ -185,9 +194,10 @@ bool QueueCore::sets_next_aside(MessageLane& lane) {
 }
 
 void QueueCore::set_scheduled_aside() {
-  MessageLane* lane = lanes_.next();
-  while (lane && sets_next_aside(*lane)) lane = lanes_.next();
-  if (ready_count() == 0) retries_.forget_expected();
+  MessageLane* lane = choice_.next();
+  while (lane && sets_next_aside(*lane)) lane = choice_.next();
+  if (length() == retries_.size() && choice_.announcements().size() == 0)
+    retries_.forget_expected();
 }
 
 void QueueCore::try_delayed_again() {
@@ -206,13 +216,24 @@ void QueueCore::try_delayed_again() {
 // is paged out together has to go and nobody wants to see it.
 void QueueCore::shorten() {
   if (!limit_.drops_head() || idle_) return;
-  while (limit_.is_exceeded_by(ready_count(), ready_bytes())) {
-    if (MessageLane* lane = lanes_.next()) {
-      if (!let_die(*lane, DeathReason::kMaxLength)) return;
-    } else if (!drop_paged()) {
-      return;
-    }
-  }
+  if (!limit_.is_exceeded_by(length(), ready_bytes()) || is_measuring()) return;
+  do {
+    const Candidate oldest = choice_.oldest();
+    if (!(oldest ? choice_.load(oldest) && let_die(oldest, DeathReason::kMaxLength) : drop_paged()))
+      break;
+  } while (limit_.is_exceeded_by(length(), ready_bytes()));
+  follow_rules();
+}
+
+// The sorter is about to correct the sizes of shelved messages, which may be too high.
+bool QueueCore::is_measuring() {
+  if (!settings_->max_length_bytes || !choice_.sorter() || !choice_.sorter()->is_behind())
+    return false;
+  bool has_estimates = false;
+  lanes_.for_each([&has_estimates](Level, const MessageLane& lane) {
+    has_estimates |= lane.parking() && lane.parking()->shelves.has_estimates();
+  });
+  return has_estimates;
 }
 
 bool QueueCore::drop_paged() {

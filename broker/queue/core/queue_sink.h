@@ -43,6 +43,12 @@ class QueueSink {
   // False keeps expired and surplus messages in the queue until QueueCore::resume_deaths().
   // Rejected messages become dead letters regardless.
   virtual bool has_room_for_dead_letter() { return true; }
+  // Milliseconds of a monotonic clock.
+  virtual std::uint64_t uptime() { return 0; }
+  // Whether the index of groups and delivery times, which has so many bytes, may grow.
+  virtual bool has_room_for_order(std::uint64_t /*bytes*/) { return true; }
+  // MessageChoice::announcements() has something to log.
+  virtual void announces() {}
   // A lower bound of a message's age, in milliseconds of a monotonic clock.
   virtual std::uint64_t least_age(std::optional<ArrivalTimes::Span> /*arrival*/) { return 0; }
 };

@@ -7,12 +7,16 @@
 // Elements may be taken out and put back later at their old positions (a queue's messages that wait
 // on disk meanwhile): keep_place() says from where on.
 //
+// The window has a pointer for each chunk from the oldest on. Chunks that would make this list too
+// long are *stragglers*, which are kept in a map instead.
+//
 // T needs a default constructor, and `bool present() const` that is false for a default T.
 
 #include <algorithm>
 #include <array>
 #include <cassert>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <span>
@@ -24,7 +28,9 @@ template <typename T, std::size_t ChunkSize = 256>
 class SparseWindow {
  public:
   // Positions of the live elements lie in [begin(), end()).
-  std::uint64_t begin() const { return first_ * ChunkSize; }
+  std::uint64_t begin() const {
+    return std::min(stragglers_ ? stragglers_->begin()->first : first_, kept_) * ChunkSize;
+  }
   std::uint64_t end() const { return end_; }
   std::size_t size() const { return size_; }
   bool empty() const { return size_ == 0; }
@@ -84,11 +90,8 @@ class SparseWindow {
         return true;
       });
       if (position == first) return position;
-      const std::uint64_t index = first / ChunkSize - first_;
-      Chunk& chunk = *chunks_[head_ + index];
-      chunk.live -= static_cast<std::uint32_t>(position - first);
-      size_ -= position - first;
-      if (chunk.live == 0 && end_ >= chunk_end) release(index);
+      count_erased(live_chunk(first / ChunkSize), first / ChunkSize,
+                   static_cast<std::uint32_t>(position - first));
       if (position != chunk_end) return position;
     }
   }
@@ -102,13 +105,14 @@ class SparseWindow {
   void keep_no_place() { kept_ = kNone; }
   bool keeps_place() const { return kept_ != kNone; }
 
-  // REQUIRES: a kept place (keep_place(p), p <= position < end()) where nothing lives.
+  // A place that was not kept may become a straggler. REQUIRES: nothing lives there.
   void insert(std::uint64_t position, T element) {
-    assert(position < end_ && kept_ != kNone && kept_ <= position / ChunkSize && !find(position));
+    assert(position < end_ && !find(position));
     if (count() == 0) restart();
-    const std::uint64_t index = position / ChunkSize - first_;
-    if (index >= count()) chunks_.resize(head_ + index + 1);
-    std::unique_ptr<Chunk>& chunk = chunks_[head_ + index];
+    const std::uint64_t number = position / ChunkSize;
+    if (number >= first_ + count()) chunks_.resize(head_ + number - first_ + 1);
+    std::unique_ptr<Chunk>& chunk =
+        number < first_ ? straggler(number) : chunks_[head_ + number - first_];
     if (!chunk) chunk = new_chunk();
     chunk->elements[position % ChunkSize] = std::move(element);
     ++chunk->live;
@@ -119,8 +123,23 @@ class SparseWindow {
   void start_at(std::uint64_t begin, std::uint64_t end) {
     assert(size_ == 0 && begin <= end);
     compact_at(end);
-    first_ = begin / ChunkSize;
+    if (end - begin < kLongestKept * ChunkSize) first_ = begin / ChunkSize;
     keep_place(begin);
+  }
+
+  // Makes stragglers of all chunks if the list is far too long for so many elements, present or
+  // not.
+  void limit_span(std::uint64_t elements) {
+    const std::uint64_t last = end_ / ChunkSize;
+    if (last < first_ + kShortList + elements / 4) return;
+    for (; first_ != last && count() != 0; ++first_, ++head_) {
+      if (chunks_[head_] && chunks_[head_]->live != 0)
+        straggler(first_) = std::move(chunks_[head_]);
+    }
+    chunks_.erase(chunks_.begin(), chunks_.begin() + static_cast<std::ptrdiff_t>(head_));
+    chunks_.shrink_to_fit();
+    head_ = 0;
+    first_ = last;
   }
 
   // Uses up the positions in front of `position`, without elements. REQUIRES: end() <= position.
@@ -137,9 +156,7 @@ class SparseWindow {
 
   // The element at `position`, nullptr when it was erased or never existed.
   T* find(std::uint64_t position) {
-    const std::uint64_t number = position / ChunkSize;
-    if (number < first_ || position >= end_ || number - first_ >= count()) return nullptr;
-    Chunk* chunk = chunks_[head_ + (number - first_)].get();
+    Chunk* const chunk = chunk_at(position / ChunkSize);
     if (!chunk) return nullptr;
     T& element = chunk->elements[position % ChunkSize];
     return element.present() ? &element : nullptr;
@@ -147,31 +164,37 @@ class SparseWindow {
 
   // REQUIRES: find(position) has found it.
   [[gnu::always_inline]] void erase(std::uint64_t position) {
-    const std::uint64_t index = position / ChunkSize - first_;
-    Chunk& chunk = *chunks_[head_ + index];
-    assert(position < end_ && chunk.live != 0);
+    assert(position < end_);
+    const std::uint64_t number = position / ChunkSize;
+    Chunk& chunk = live_chunk(number);
     chunk.elements[position % ChunkSize] = T{};
-    --size_;
-    if (--chunk.live == 0 && end_ >= (first_ + index + 1) * ChunkSize) release(index);
+    count_erased(chunk, number, 1);
   }
 
   // The first live position at or behind `position`; end() when there is none. Skips whole chunks.
   [[gnu::always_inline]] std::uint64_t next(std::uint64_t position) const {
-    if (position < begin()) position = begin();
-    while (position < end_) {
+    return next(position, end_);
+  }
+  // The same, but at most `limit`. REQUIRES: limit <= end()
+  [[gnu::always_inline]] std::uint64_t next(std::uint64_t position, std::uint64_t limit) const {
+    if (position < first_ * ChunkSize) {
+      position = stragglers_ ? next_straggler(position) : first_ * ChunkSize;
+      if (position < first_ * ChunkSize) return std::min(position, limit);
+    }
+    while (position < limit) {
       const std::uint64_t index = position / ChunkSize - first_;
-      if (index >= count()) return end_;
+      if (index >= count()) return limit;
       const Chunk* chunk = chunks_[head_ + index].get();
       const std::uint64_t chunk_end = end_of_chunk(position);
       if (!chunk || chunk->live == 0) {
         position = chunk_end;
         continue;
       }
-      for (; position < chunk_end && position < end_; ++position) {
+      for (; position < chunk_end && position < limit; ++position) {
         if (chunk->elements[position % ChunkSize].present()) return position;
       }
     }
-    return end_;
+    return limit;
   }
 
   // The last live position in front of `position` and not in front of `lowest`; nullopt when there
@@ -180,7 +203,10 @@ class SparseWindow {
     lowest = std::max(lowest, begin());
     position = std::min({position, end_, (first_ + count()) * ChunkSize});
     while (position > lowest) {
-      const Chunk* chunk = chunks_[head_ + (position - 1) / ChunkSize - first_].get();
+      if (position <= first_ * ChunkSize)
+        position = std::min(position, end_of_straggler_before(position));
+      if (position <= lowest) break;
+      const Chunk* chunk = chunk_at((position - 1) / ChunkSize);
       const std::uint64_t chunk_begin = std::max((position - 1) / ChunkSize * ChunkSize, lowest);
       if (!chunk || chunk->live == 0) position = chunk_begin;
       for (; position > chunk_begin; --position) {
@@ -213,6 +239,7 @@ class SparseWindow {
 
  private:
   static constexpr std::uint64_t kNone = UINT64_MAX;
+  static constexpr std::uint64_t kShortList = 4096, kLongestKept = 1 << 20;  // Chunks.
 
   struct Chunk {
     std::array<T, ChunkSize> elements{};
@@ -223,6 +250,51 @@ class SparseWindow {
     return (position / ChunkSize + 1) * ChunkSize;
   }
   std::uint64_t count() const { return chunks_.size() - head_; }
+
+  Chunk* chunk_at(std::uint64_t number) const {
+    if (number - first_ < count()) [[likely]]
+      return chunks_[head_ + (number - first_)].get();
+    return stragglers_ ? find_straggler(number) : nullptr;
+  }
+  Chunk& live_chunk(std::uint64_t number) {
+    return number >= first_ ? *chunks_[head_ + (number - first_)] : *find_straggler(number);
+  }
+  void count_erased(Chunk& chunk, std::uint64_t number, std::uint32_t erased) {
+    assert(erased <= chunk.live);
+    size_ -= erased;
+    if ((chunk.live -= erased) != 0 || end_ < (number + 1) * ChunkSize) return;
+    number >= first_ ? release(number - first_) : release_straggler(number);
+  }
+
+  // ---- stragglers ----
+  using Stragglers = std::map<std::uint64_t, std::unique_ptr<Chunk>>;
+
+  std::unique_ptr<Chunk>& straggler(std::uint64_t number) {
+    if (!stragglers_) stragglers_ = std::make_unique<Stragglers>();
+    return (*stragglers_)[number];
+  }
+  [[gnu::noinline]] Chunk* find_straggler(std::uint64_t number) const {
+    const auto found = stragglers_->find(number);
+    return found == stragglers_->end() ? nullptr : found->second.get();
+  }
+  [[gnu::noinline]] void release_straggler(std::uint64_t number) {
+    stragglers_->erase(number);
+    if (stragglers_->empty()) stragglers_.reset();
+  }
+  // Returns the beginning of the list if there is none.
+  [[gnu::noinline]] std::uint64_t next_straggler(std::uint64_t from) const {
+    for (auto at = stragglers_->lower_bound(from / ChunkSize); at != stragglers_->end(); ++at) {
+      for (from = std::max(from, at->first * ChunkSize); from / ChunkSize == at->first; ++from) {
+        if (at->second->elements[from % ChunkSize].present()) return from;
+      }
+    }
+    return first_ * ChunkSize;
+  }
+  std::uint64_t end_of_straggler_before(std::uint64_t position) const {
+    if (!stragglers_) return 0;
+    const auto behind = stragglers_->upper_bound((position - 1) / ChunkSize);
+    return behind == stragglers_->begin() ? 0 : (std::prev(behind)->first + 1) * ChunkSize;
+  }
 
   void compact_at(std::uint64_t end) {
     std::vector<std::unique_ptr<Chunk>>().swap(chunks_);
@@ -246,11 +318,11 @@ class SparseWindow {
     return spare_ ? std::move(spare_) : std::make_unique<Chunk>();
   }
 
-  // Nothing is alive.
+  // Only stragglers are alive.
   void restart() {
     chunks_.clear();
     head_ = 0;
-    first_ = std::min(end_ / ChunkSize, kept_);
+    first_ = std::min(end_ / ChunkSize, std::max(first_, kept_));
   }
 
   void release(std::uint64_t index) {
@@ -267,6 +339,7 @@ class SparseWindow {
 
   std::vector<std::unique_ptr<Chunk>> chunks_;  // [head_, size): the chunks from first_ on
   std::unique_ptr<Chunk> spare_;                // saves an allocation per chunk in steady flow
+  std::unique_ptr<Stragglers> stragglers_;      // In front of first_. Is null or not empty.
   std::size_t head_ = 0;
   std::uint64_t first_ = 0;     // number of the chunk at head_
   std::uint64_t kept_ = kNone;  // number of the first chunk whose place is kept

@@ -43,6 +43,12 @@ class MemoryBudget {
   bool is_far_exceeded() const { return room() < -margin_; }
   bool is_near_alarm() const { return is_near_alarm_; }
 
+  // Whether memory that cannot be evicted may grow beyond so many bytes for one object.
+  bool has_room_for_index(std::uint64_t bytes) const {
+    const auto most = static_cast<std::uint64_t>(12 * margin_);
+    return !is_near_alarm_ && (most == 0 || bytes < most);
+  }
+
   // A shard tells when its coldest object was last used.
   void tell_coldest(std::size_t shard, Time used_at) { coldest_[shard] = used_at; }
   bool has_colder_than(Time used_at) const {

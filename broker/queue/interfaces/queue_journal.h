@@ -84,6 +84,7 @@ class QueueJournal {
   // The lanes of a queue share its window.
   bool exceeds_window(const MessageLane& lane, std::size_t lanes) const {
     const std::uint64_t window = queue_window_ / lanes;
+    if (lane.parked_memory() > window) return true;
     return lane.resident_bytes() > window &&
            (lane.resident_count() > kFewMessages || lane.resident_bytes() > kLargeWindows * window);
   }

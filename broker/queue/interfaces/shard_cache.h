@@ -65,6 +65,9 @@ class ShardCache {
   void tick();
   // For an object that need not keep these bytes, and is weighed only later.
   bool admits(std::uint64_t bytes);
+  bool has_room_for_index(std::uint64_t bytes) const {
+    return !budget_ || budget_->has_room_for_index(bytes);
+  }
   // The threads should return their free memory to the system.
   bool has_freed_memory() const { return budget_ && budget_->has_evicted_lately(); }
 

@@ -186,6 +186,7 @@ void MessageQueue::on_time() {
   const bool had_deferred = core_.defers_deaths();
   core_.resume_deaths();
   core_.expire();
+  core_.follow_rules();
   if (!core_.leads()) return changed();
   // Deleting the queue would lose the dead letters that wait for their target.
   if (had_deferred || core_.defers_deaths() || has_unsent_letters()) used();
@@ -224,7 +225,7 @@ void MessageQueue::arm_timer() {
     return;
   if (is_being_deleted_) return;
   std::uint64_t next = (relay_ ? relay_->next_due() : core_.next_expiry()).value_or(UINT64_MAX);
-  if (core_.leads()) next = std::min(next, cache_.due_at());
+  if (core_.leads()) next = std::min({next, cache_.due_at(), core_.choice().next_delivery_time()});
   if (next < wakes_at_) {
     wakes_at_ = next;
     wakes_about_ = uptime_at(next);
@@ -239,9 +240,9 @@ std::uint64_t MessageQueue::next_uptime_event() {
   std::uint64_t next = core_.next_retry().value_or(UINT64_MAX);
   if (holds_.has_call()) next = std::min(next, holds_.call_ends_at());
   if (!core_.leads()) return next;
-  next = std::min(next, cache_.due_at_uptime());
+  next = std::min({next, cache_.due_at_uptime(), core_.choice().wakes_at()});
   if (core_.defers_deaths()) next = std::min(next, next_try_of_deaths());
-  if (calls_.has_waiting() && has_unsent_letters())
+  if (calls_.has_waiting() && (has_unsent_letters() || core_.choice().sorter()))
     next = std::min(next, host_.uptime() + kBetweenTries);
   if (is_unused()) next = std::min(next, last_used_ + expiry());
   const DeadLetterPublisher* letters = lanes_.find_dead_letters();
@@ -390,6 +391,7 @@ bool MessageQueue::is_idle() {
                               wakes_at_uptime_ < host_.uptime() + kNear;
   const PendingLetters* letters = lanes_.pending_letters();
   if (links_ && links_->has_questions()) return false;
+  if (core_.choice().sorter() && core_.wants_next() && core_.choice().has_more()) return false;
   return !waits_for_time && !calls_.has_waiting() && !core_.has_dying() &&
          (cache_.rests() || !core_.lanes().is_stalled()) && !core_.defers_deaths() &&
          !(relay_ && core_.ready_count() + core_.unacked_count() != 0) &&
@@ -445,6 +447,7 @@ void MessageQueue::bootstrap() {
 
 void MessageQueue::restore(std::vector<RecoveredLane>& lanes, std::optional<GroupStart> group) {
   set_time();
+  core_.choice().start_without_credit();
   lanes_.restore(lanes);
   restore_annotations(lanes);
   core_.expire();
@@ -547,6 +550,7 @@ void MessageQueue::dismiss_clients() {
 }
 
 void MessageQueue::retire() {
+  core_.choice().withdraw_announcements();
   if (!replication_) cancel(core_.consumers().keys());
   calls_.retire();
   if (replication_) replication_->retire();

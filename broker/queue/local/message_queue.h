@@ -37,7 +37,8 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
                          const MessageFacts& facts) override;
   Published publish_some(std::span<MessageRef> messages, const PublishId& id, BodyId body) override;
   bool behind() const override {
-    return backlog()->work() > Backlog::kBehindFrom && core_.consumers().count() != 0;
+    return backlog()->work() > Backlog::kBehindFrom && core_.consumers().count() != 0 &&
+           !core_.choice().has_rules();
   }
   std::optional<Backlog> backlog() const override {
     return Backlog{core_.ready_count(), core_.ready_bytes(), counters_.deliveries.deliver_get()};
@@ -141,6 +142,10 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
   void dead_letter(DeadLetter letter) override;
   bool has_room_for_dead_letter() override;
   std::uint64_t least_age(std::optional<ArrivalTimes::Span> arrival) override;
+  std::uint64_t uptime() override { return host_.uptime(); }
+  bool has_room_for_order(std::uint64_t bytes) override;
+  void announces() override { request_end_turn(); }
+  void log_announcements();
   bool sets_letters_aside() const;
   std::uint64_t next_try_of_deaths();
   void measure(QueueGauges& gauges) override;

@@ -15,6 +15,7 @@ std::uint32_t MessageQueue::batchable_count(std::span<const MessageRef> messages
   const bool names_priority = has_priority(*messages.front());
   const auto other = std::ranges::find_if(messages, [&](const MessageRef& message) {
     return message->persistent() != persistent || has_expiration(*message) ||
+           core_.choice().may_wait(*message) ||
            ((names_priority || has_priority(*message)) && core_.level_for(*message) != level);
   });
   return static_cast<std::uint32_t>(other - messages.begin());

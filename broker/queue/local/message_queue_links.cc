@@ -24,6 +24,7 @@ void MessageQueue::end_turn() {
       core_.use_grants();
       changed();
     }
+    if (core_.choice().announcements().has_unlogged()) log_announcements();
     replication_ ? replication_->end_turn() : end_turn_begins();
   } while (links_ && links_->has_grants());
   if (links_) links_->send_notices();

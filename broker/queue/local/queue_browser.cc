@@ -4,6 +4,7 @@
 #include <map>
 
 #include "broker/model/message/stored_message.h"
+#include "broker/queue/core/message_sorter.h"
 #include "broker/queue/local/message_queue.h"
 
 namespace coney {
@@ -20,36 +21,46 @@ struct QueueBrowser::LaneCursor {
   MessagePlace place() const { return {level, position}; }
 };
 
-// A message that is in memory. False: the slice is full.
+// A message that has an entry, or is shelved. False: the slice is full.
 bool QueueBrowser::look_at(const LaneCursor& at, QueuePosition position) {
   if (is_full()) return false;
-  const MessageLane::Entry& entry = *at.lane->find(position);
+  using State = MessageLane::State;
+  const MessageLane::Entry* const entry = at.lane->find(position);
   const bool is_shown = purpose_ == Purpose::kOperator;
-  if (is_shown && entry.state() == MessageLane::State::kLeaving) return true;
-  const bool unacked = is_shown && entry.state() == MessageLane::State::kUnacked;
+  if (is_shown && (entry ? entry->state() == State::kLeaving : !at.lane->is_parked(position))) {
+    slice_.passed += entry ? 0 : 1;
+    return true;
+  }
+  const bool unacked = is_shown && entry && entry->state() == State::kUnacked;
+  const bool is_on_disk = !entry || entry->is_hollow();
   if (unacked ? !call_.unacked : !call_.ready) {
     ++slice_.passed;
     return true;
   }
   if (contents_ && (contents_->level != at.level || !is_in({contents_->view.positions}, position)))
     return false;
-  if (entry.is_hollow() && !contents_) {
+  if (is_on_disk && !contents_) {
     if (!slice_.messages.empty()) return false;
     contents_ = BrowsedChunk{queue_.lanes().storage_of(at.level).view_with(position), at.level};
   }
   BrowsedMessage message{.place = {at.level, position},
-                         .message = entry.is_hollow() ? MessageRef() : entry.message,
-                         .facts = entry.facts()};
+                         .message = is_on_disk ? MessageRef() : entry->message,
+                         .facts = entry ? entry->facts() : MessageFacts{},
+                         .on_disk = !entry};
+  message.facts.redelivered |= !is_shown && entry && entry->is_announced();
+  MessageSorter* const sorter = queue_.core().choice().sorter();
+  if (sorter && sorter->order().timetable().contains(at_level(at.level, position)))
+    message.state = MessageState::kDelayed;
   if (unacked) {
-    const QueueCore::Whose how = queue_.core().whose(entry);
+    const QueueCore::Whose how = queue_.core().whose(*entry);
     message.state = how == QueueCore::Whose::kDead      ? MessageState::kDead
                     : how == QueueCore::Whose::kDelayed ? MessageState::kDelayed
                                                         : MessageState::kUnacked;
-    if (const ConsumerKey* consumer = queue_.core().holder(entry))
+    if (const ConsumerKey* consumer = queue_.core().holder(*entry))
       message.consumer = queue_.client_of(*consumer);
   }
   message.age = age_of(at.lane->arrivals().of(position), queue_.host().uptime());
-  bytes_ += entry.message->size();
+  bytes_ += entry ? entry->message->size() : 0;
   slice_.messages.push_back(std::move(message));
   return true;
 }
@@ -82,7 +93,7 @@ bool QueueBrowser::look_forward(LaneCursor& at) {
     const PagedRange* paged = lane.paged_at_or_behind(at.position);
     if (!paged || at.position < paged->first) {
       const QueuePosition end = paged ? paged->first : lane.end();
-      const QueuePosition next = std::min(lane.next_resident(at.position), end);
+      const QueuePosition next = lane.next_known(at.position, end);
       at.position = std::max(at.position, next);
       if (next < end) {
         if (!look_at(at, next)) return false;
@@ -101,7 +112,7 @@ bool QueueBrowser::look_backward(LaneCursor& at) {
   while (true) {
     const PagedRange* paged = lane.paged_before(at.position);
     if (!paged || at.position > paged->last + 1) {
-      const auto previous = lane.previous_resident(at.position, paged ? paged->last + 1 : 0);
+      const auto previous = lane.previous_known(at.position, paged ? paged->last + 1 : 0);
       if (previous) {
         if (!look_at(at, *previous)) return false;
         at.position = *previous;
@@ -146,14 +157,16 @@ void QueueBrowser::browse(const BrowseThen& then) {
 void QueueBrowser::answer_with_contents(const BrowseThen& then) {
   const auto fill = [then, backward = call_.backward](BrowseSlice slice) {
     if (const std::optional<BrowsedChunk> chunk = std::exchange(slice.chunk, std::nullopt)) {
-      std::map<QueuePosition, MessageRef*> hollow;
+      std::map<QueuePosition, BrowsedMessage*> hollow;
       for (BrowsedMessage& each : slice.messages) {
-        if (!each.message) hollow[each.place.position] = &each.message;
+        if (!each.message) hollow[each.place.position] = &each;
       }
       ChunkEntry entry;
       for (ChunkReader reader = chunk->view.bytes->read(); reader.next(entry);) {
-        if (const auto found = hollow.find(entry.position); found != hollow.end())
-          *found->second = StoredMessage::decode(entry.payload, entry.persistent);
+        const auto found = hollow.find(entry.position);
+        if (found == hollow.end()) continue;
+        found->second->message = StoredMessage::decode(entry.payload, entry.persistent);
+        if (found->second->on_disk) found->second->facts = chunk->view.facts_of(entry);
       }
     } else {
       const MessagePlace last = slice.messages.back().place;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "amqp/properties.h"
+#include "broker/queue/core/message_sorter.h"
 #include "broker/queue/local/message_queue.h"
 
 namespace coney {
@@ -43,12 +44,13 @@ void QueueCache::note_envelopes(std::pair<std::uint64_t, std::uint64_t> appended
 // The lanes count only bodies, so the rest is estimated.
 std::uint64_t QueueCache::weigh() {
   QueueCore& core = queue_.core();
-  std::uint64_t bodies = core.delayed_bytes(), on_disk = 0, count = 0, cached = 0;
+  std::uint64_t bodies = core.ready_bytes() - core.lanes().ready_bytes(), on_disk = 0, count = 0,
+                cached = 0;
   std::pair<std::uint64_t, std::uint64_t> appended;
   const auto add = [&](QueueLevel, MessageLane& lane) {
     bodies += lane.ready_bytes() + lane.unacked_bytes();
-    on_disk += lane.paged_bytes() + lane.hollow_bytes();
-    count += lane.ready_count() + lane.unacked_count();
+    on_disk += lane.paged_bytes() + lane.hollow_bytes() + lane.shelved_bytes();
+    count += lane.ready_count() + lane.parked_count() + lane.unacked_count();
     cached += lane.cached_count();
     const auto [messages, bytes] = lane.take_appended();
     appended = {appended.first + messages, appended.second + bytes};
@@ -83,7 +85,8 @@ void QueueCache::evict(Eviction how) {
   core.lanes().for_each([&](QueueLevel level, const MessageLane& lane) {
     const bool has_delivered = lane.cached_count() != 0 &&
                                lane.cached_count() + lane.hollow_count() > lane.resident_count();
-    if (!(hollows && has_delivered) && lane.resident_bytes() <= least) return;
+    if (!(hollows && has_delivered) && lane.resident_bytes() + lane.parked_memory() <= least)
+      return;
     if (!keeps_head) note_head();
     queue_.lanes().storage_of(level).evict(keeps_head, hollows);
     queue_.touched();
@@ -95,6 +98,7 @@ void QueueCache::evict(Eviction how) {
 
 bool QueueCache::needs_head() {
   const QueueCore& core = queue_.core();
+  if (core.choice().sorter() && core.choice().sorter()->is_behind()) return true;
   return core.leads() && (core.wants_next() || core.is_held() || core.defers_deaths() ||
                           queue_.calls().has_waiting() ||
                           (queue_.relays() && (core.is_paused() || !core.is_timed())));
@@ -115,9 +119,10 @@ void QueueCache::note_head() {
 }
 
 std::uint64_t QueueCache::head_timestamp() {
-  const Message* const head = queue_.core().lanes().head();
-  if (!head) return rest_ ? rest_->timestamp : 0;
-  const auto header = amqp::decode_content_header(head->header());
+  const Candidate oldest = queue_.core().choice().oldest();
+  const MessageLane::Entry* const head = oldest ? oldest.lane->find(oldest.place) : nullptr;
+  if (!head || head->is_hollow()) return rest_ ? rest_->timestamp : 0;
+  const auto header = amqp::decode_content_header(head->message->header());
   if (!header) return 0;
   const auto list = amqp::PropertyList::decode(header->properties);
   return list && list->timestamp ? *list->timestamp : 0;
@@ -129,7 +134,7 @@ void QueueCache::wake_if_needed() {
   const bool has_shrunk = core.ready_count() < std::exchange(rest_->ready, core.ready_count());
   const std::uint64_t returned = returned_count();
   if (std::exchange(rest_->returned, returned) != returned || has_shrunk) rest_->due_at = 0;
-  if (!core.leads()) return;
+  if (!core.leads()) return needs_head() ? wake() : void();
   const bool is_due = due_at() != UINT64_MAX && (queue_.host().wall_time() >= due_at() ||
                                                  queue_.host().uptime() >= due_at_uptime());
   if (needs_head() || (is_due && !lacks_exchange(queue_))) return wake();

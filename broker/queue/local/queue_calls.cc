@@ -86,6 +86,12 @@ bool QueueCalls::must_wait(const WaitingCall& call) {
   if (!std::holds_alternative<GetCall>(call.call)) return false;
   if (queue_.core().is_held()) return true;
   queue_.cache().wake();
+  if (queue_.core().choice().sorter()) {
+    const bool even_paused = std::get<GetCall>(call.call).even_paused;
+    if (!queue_.core().prepare_get(even_paused)) queue_.lanes().store_changes();
+    if (!queue_.core().prepare_get(even_paused)) return queue_.host().uptime() < call.patient_until;
+    if (queue_.core().choice().sorter()) return false;
+  }
   // The first message that has not expired may be paged out. If its chunk has been read already,
   // no answer of the disk would end the wait, so the chunk is put back now.
   for (queue_.core().expire(); queue_.core().lanes().is_stalled(); queue_.core().expire()) {
@@ -166,7 +172,7 @@ QueueAnswer QueueCalls::answer(const PurgeCall&) {
 
 QueueAnswer QueueCalls::answer(const DeleteCall& call) {
   QueueAnswer answer = counts();
-  if (call.if_empty && (answer.messages != 0 || queue_.has_unsent_letters())) {
+  if (call.if_empty && (queue_.core().length() != 0 || queue_.has_unsent_letters())) {
     answer.status = QueueStatus::kNotEmpty;
   } else if (call.if_unused && answer.consumers != 0) {
     answer.status = QueueStatus::kInUse;

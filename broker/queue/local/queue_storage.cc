@@ -226,15 +226,20 @@ void QueueStorage::returned(QueuePosition first, std::uint64_t count) {
 bool QueueStorage::changed(std::size_t lanes, bool leads) {
   take_departures();
   bool has_filled = false;
-  while (lane_.is_paged() || lane_.hollow_count() != 0) {
+  const std::uint64_t paged = lane_.paged_count();
+  while (lane_.is_paged() || lane_.hollow_count() != 0 || lane_.parking()) {
+    if (lane_.parking())
+      pages_.limit_parked(journal_.queue_window() / lanes,
+                          [this] { return !journal_.congested(); });
     pages_.read_ahead();
     if (leads) pages_.measure_next();
-    const bool fills = lane_.hollow_count() != 0 && pages_.fill_next(leads);
+    const bool fills = lane_.hollow_count() + lane_.shelved_count() != 0 && pages_.fill_next(leads);
     has_filled |= fills;
     if (!fills && lane_.departures().empty()) break;
     take_departures();
   }
-  mark_delivered(lane_.next_fresh());
+  has_filled |= lane_.parking() && lane_.paged_count() != paged;
+  mark_delivered(lane_.ordered_end());
   if (journal_.exceeds_window(lane_, lanes) && !journal_.congested()) {
     pages_.page_out(journal_.queue_window() / lanes / 4);
   }
@@ -243,6 +248,7 @@ bool QueueStorage::changed(std::size_t lanes, bool leads) {
 
 void QueueStorage::evict(bool keeps_head, bool hollows) {
   const auto may_write = [this] { return journal_.takes_evictions(); };
+  if (lane_.parked_memory() > journal_.least_eviction()) pages_.shelve(may_write);
   pages_.evict_fresh(keeps_head, journal_.least_eviction(), may_write);
   if (hollows || pages_.is_reading_up())
     pages_.evict_delivered(!pages_.rests(), journal_.least_eviction(), may_write);
@@ -252,7 +258,7 @@ void QueueStorage::take_departures() {
   for (const PositionRun& run : lane_.departures()) {
     if (logs()) say_settled(run);
     if (replication_) {
-      if (!lane_.find(run.first)) pages_.departing(run);  // dropped while it was paged out
+      if (!lane_.has(run.first)) pages_.departing(run);  // dropped while it was paged out
     } else if (OpenTransaction* open = open_transaction()) {
       open->departed.push_back(run);
       pages_.departing(run);

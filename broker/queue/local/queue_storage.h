@@ -54,6 +54,8 @@ class QueueStorage final : public DiskTenant, private QueueDisk {
   void describe(OperationWriter& to);
   // Clients have given these back; those that are still there are logged.
   void returned(QueuePosition first, std::uint64_t count);
+  // See announcements.h. The record is that of a return which counts nothing.
+  void announce(const PositionRun& run) { say_returned(run, {}); }
   // A transaction with messages of this queue has been committed, or is lost.
   void transaction_ended(TxId id);
   // After every change of the lane: logs what has left, pages in and out. The queue has that many
@@ -78,7 +80,10 @@ class QueueStorage final : public DiskTenant, private QueueDisk {
   std::uint64_t remove(const std::vector<ReadyMessage>& messages);
 
   bool read_up_to(QueuePosition position) { return pages_.read_up_to(position); }
-  void stop_reading_up() { pages_.stop_reading_up(); }
+  void stop_reading_up() {
+    pages_.stop_reading_up();
+    if (lane_.parking()) lane_.unpin_all();
+  }
   bool is_paged_out(QueuePosition position) { return pages_.is_paged_out(position); }
   std::optional<ChunkView> view(const PagedRange& range) { return pages_.view(range); }
 

@@ -19,8 +19,8 @@ void tap_if_ready(MessageQueue& queue, QueuePosition position, std::string_view 
   using State = MessageLane::State;
   MessageLane* lane = queue.core().lanes().find(level_of(position));
   const MessageLane::Entry* entry = lane ? lane->find(place_of(position)) : nullptr;
-  if (!entry || entry->is_hollow() ||
-      (entry->state() != State::kFresh && entry->state() != State::kReturned))
+  if (!entry || entry->is_hollow() || entry->state() == State::kUnacked ||
+      entry->state() == State::kLeaving)
     return;
   tap_queue(queue, {.kind = StepKind::kDropped, .reason = reason, .position = position},
             entry->message);

@@ -13,6 +13,33 @@ constexpr std::uint64_t kNear = 2 * kChunkTargetMessages;      // positions unti
 constexpr std::uint64_t kEnoughAhead = 4 * kChunkTargetBytes;  // put back and not delivered
 constexpr int kReadsAtOnce = 4;
 
+// The ranges of `known` ascend.
+void raise_counts(std::vector<CountedRange>& known, const CountedRange& raised) {
+  const auto first = std::ranges::partition_point(known, [&](const CountedRange& each) {
+    return each.positions.last < raised.positions.first;
+  });
+  PositionCounts merged;
+  merged.raise(raised.positions, raised.counts);
+  auto end = first;
+  for (; end != known.end() && end->positions.first <= raised.positions.last; ++end)
+    merged.raise(end->positions, end->counts);
+  const std::vector<CountedRange> parts = merged.in({0, UINT64_MAX});
+  known.insert(known.erase(first, end), parts.begin(), parts.end());
+}
+
+std::vector<PositionRange> united(std::vector<PositionRange> ranges) {
+  std::ranges::sort(ranges, {}, &PositionRange::first);
+  std::vector<PositionRange> all;
+  for (const PositionRange& range : ranges) {
+    if (!all.empty() && range.first <= all.back().last + 1) {
+      all.back().last = std::max(all.back().last, range.last);
+    } else {
+      all.push_back(range);
+    }
+  }
+  return all;
+}
+
 }  // namespace
 
 void QueuePages::release_all() {
@@ -104,11 +131,7 @@ void QueuePages::note_counts(Page& page, QueuePosition from) {
     counts.back().positions.last = each.position;
     return true;
   });
-  for (const auto& [range, known] : page.counts) {
-    if (page.paged_from && range.last >= *page.paged_from)
-      counts.push_back({{std::max(range.first, *page.paged_from), range.last}, known});
-  }
-  page.counts = std::move(counts);
+  for (const CountedRange& each : counts) raise_counts(page.counts, each);
 }
 
 // A follower's messages leave in the order in which the leader's consumers settle them. Those that
@@ -298,7 +321,7 @@ void QueuePages::left_group(const PositionRun& run) {
   if (chunks_.empty()) return lane_.left(run);
   for (QueuePosition at = run.first; at != run.end();) {
     PositionRun present{at, 0};
-    for (; at != run.end() && lane_.find(at); ++at) ++present.count;
+    for (; at != run.end() && lane_.has(at); ++at) ++present.count;
     if (present.count == 0) {
       ++at;
       continue;
@@ -348,7 +371,7 @@ bool QueuePages::is_paged_out(const Page& page, QueuePosition position) const {
 
 bool QueuePages::is_paged_out(QueuePosition position) {
   const Page* page = page_with(position);
-  return page && is_paged_out(*page, position);
+  return page && (is_paged_out(*page, position) || lane_.is_shelved(position));
 }
 
 std::vector<PositionRun> QueuePages::remove(const std::vector<ReadyMessage>& messages) {
@@ -366,7 +389,7 @@ std::vector<PositionRun> QueuePages::remove(const std::vector<ReadyMessage>& mes
         if (each->body_bytes == 0) note_estimate(*at);
         add_to(removed, each->position);
         ++paged;
-      } else if (each->position < at->positions.first || lane_.find(each->position)) {
+      } else if (each->position < at->positions.first || lane_.has(each->position)) {
         continue;
       }
       gone.push_back(each->position);
@@ -374,6 +397,13 @@ std::vector<PositionRun> QueuePages::remove(const std::vector<ReadyMessage>& mes
     if (gone.empty()) continue;
     if (at->lives.empty()) at->lives = {at->positions};
     at->lives = without(at->lives, gone);
+    std::erase_if(at->counts, [&gone](const CountedRange& range) {
+      const auto [first, last] = range.positions;
+      if (first < gone.front() || last > gone.back()) return false;
+      const auto covered =
+          std::ranges::upper_bound(gone, last) - std::ranges::lower_bound(gone, first);
+      return std::cmp_equal(covered, last - first + 1);
+    });
     at->paged_count -= paged;
     if (at->paged_count == 0) at->paged_from.reset();
     shrink(at, paged);
@@ -385,11 +415,10 @@ std::vector<PositionRun> QueuePages::remove(const std::vector<ReadyMessage>& mes
 void QueuePages::returned(const PositionRun& run, DeliveryCounts counts) {
   for (auto at = at_or_behind(run.first); at != chunks_.end() && at->positions.first < run.end();
        ++at) {
-    if (!at->paged_from) continue;
-    PositionCounts all;
-    for (const CountedRange& each : at->counts) all.raise(each.positions, each.counts);
-    all.raise({run.first, run.end() - 1}, counts);
-    at->counts = all.in(at->positions);
+    if (!at->paged_from && !has_shelved(*at)) continue;
+    const PositionRange part{std::max(run.first, at->positions.first),
+                             std::min(run.end() - 1, at->positions.last)};
+    raise_counts(at->counts, {part, counts});
   }
 }
 
@@ -501,7 +530,8 @@ void QueuePages::left(const std::shared_ptr<SegmentFile>& file) {
 
 bool QueuePages::lives(const Page& page, const ChunkEntry& entry) {
   if (page.paged_from && entry.position >= *page.paged_from) return is_wanted(page, entry);
-  return lane_.has_stored(entry.position) || is_in_runs(departing_, entry.position);
+  return lane_.has_stored(entry.position) || lane_.is_shelved(entry.position) ||
+         is_in_runs(departing_, entry.position);
 }
 
 void QueuePages::write_copy(Page& page, const Chunk& chunk) {
@@ -641,18 +671,7 @@ std::vector<PositionRange> QueuePages::live_positions() {
   std::vector<PositionRange> ranges = positions();
   if (departing_.empty()) return ranges;
   for (const PositionRun& run : departing_) ranges.push_back({run.first, run.end() - 1});
-  std::sort(ranges.begin(), ranges.end(),
-            [](const PositionRange& a, const PositionRange& b) { return a.first < b.first; });
-  // What was dropped while it was paged out is among both.
-  std::vector<PositionRange> all;
-  for (const PositionRange& range : ranges) {
-    if (!all.empty() && range.first <= all.back().last + 1) {
-      all.back().last = std::max(all.back().last, range.last);
-    } else {
-      all.push_back(range);
-    }
-  }
-  return all;
+  return united(std::move(ranges));  // What was dropped while it was paged out is among both.
 }
 
 // Those that are in the queue.
@@ -687,7 +706,10 @@ std::vector<PositionRange> QueuePages::positions() {
     return true;
   });
   add_paged_before(UINT64_MAX);
-  return ranges;
+  if (!lane_.parking()) return ranges;
+  lane_.parking()->shelves.positions().for_each_run(add);
+  lane_.parking()->leaving.positions().for_each_run(add);
+  return united(std::move(ranges));
 }
 
 std::optional<ChunkView> QueuePages::view(const PagedRange& range) {
@@ -720,12 +742,17 @@ bool QueuePages::has_gaps() {
 std::vector<CountedRange> QueuePages::counts() {
   std::vector<CountedRange> all;
   for (const Page& page : chunks_) {
-    if (page.paged_from) all.insert(all.end(), page.counts.begin(), page.counts.end());
+    if (page.paged_from || has_shelved(page))
+      all.insert(all.end(), page.counts.begin(), page.counts.end());
   }
   bool follows = false;
   lane_.visit(0, [&](const ResidentMessage& each) {
     const DeliveryCounts counts = each.facts.counts;
-    if (!each.tracked || !each.stored || counts == DeliveryCounts{}) return true;
+    // The delivery mark does not cover the messages that were delivered out of order.
+    const bool is_flagged =
+        lane_.find(each.position)->is_announced() ||
+        (each.facts.redelivered && each.position >= std::max(delivered_, lane_.ordered_end()));
+    if (!each.tracked || !each.stored || (counts == DeliveryCounts{} && !is_flagged)) return true;
     follows =
         follows && all.back().positions.last + 1 == each.position && all.back().counts == counts;
     if (follows) {

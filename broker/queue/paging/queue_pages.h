@@ -81,6 +81,12 @@ class QueuePages {
   // Fills the hollow message that is needed next, or asks for its chunk. Returns true if the lane
   // has changed. Only a leader needs its next message.
   bool fill_next(bool leads);
+  // ---- parked messages: queue_pages_shelves.cc ----
+  // Shelves all parked messages that it can.
+  void shelve(const MayWrite& may_write);
+  // The same if they exceed this many bytes, which also limit how many are read ahead.
+  void limit_parked(std::uint64_t window, const MayWrite& may_write);
+
   bool rests() const { return rests_; }
   void wake() { rests_ = false; }
   // Asks for what will be needed soon.
@@ -137,7 +143,7 @@ class QueuePages {
   // damaged. REQUIRES: a range of the lane.
   std::optional<ChunkView> view(const PagedRange& range);
 
-  // The same for the whole chunk of a hollow message.
+  // The same for the whole chunk of a hollow or shelved message.
   ChunkView view_with(QueuePosition position);
 
   // Starts to move what lives in a file elsewhere. Call left() when nothing is_leaving() any more
@@ -203,6 +209,10 @@ class QueuePages {
   bool needs_next_page() const;
   Page& page_out_from(QueuePosition from);
   void note_counts(Page& page, QueuePosition from);
+  Page& store_from(QueuePosition from, QueuePosition end);
+  bool has_shelved(const Page& page) const;
+  void unshelve(Page& page, const Chunk& chunk);
+  void lose_shelved(const Page& page, const StorageError& error);
   bool may_evict();
   QueuePosition end_of_head();
   std::optional<QueuePosition> next_to_fill(bool leads);
@@ -239,6 +249,8 @@ class QueuePages {
   // Files that still hold chunks of which nothing lives.
   std::vector<std::weak_ptr<SegmentFile>> left_behind_;
   std::uint64_t ahead_bytes_ = 0;
+  std::uint64_t parked_window_ = 0;
+  std::uint64_t unshelvable_ = 0;  // The memory of the parked messages that shelve() has left.
   QueuePosition next_measured_ = UINT64_MAX;
   bool measures_ = false;  // It outlasts the limit, which may have left chunks that count as zero.
   bool drops_for_bytes_ = false;

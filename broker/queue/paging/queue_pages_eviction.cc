@@ -47,6 +47,14 @@ void QueuePages::evict_fresh(bool keeps_head, std::uint64_t least, const MayWrit
   if (ahead_bytes_ != 0) ahead_.push_back({first - 1, ahead_bytes_});
 }
 
+// Writes a chunk whose messages stay in memory.
+QueuePages::Page& QueuePages::store_from(QueuePosition from, QueuePosition end) {
+  Page& page = write_rest(from, end);
+  for (auto at = from; at <= page.positions.last; at = lane_.next_resident(at + 1))
+    lane_.mark_stored(at);
+  return page;
+}
+
 void QueuePages::evict_delivered(bool keeps_head, std::uint64_t least, const MayWrite& may_write) {
   constexpr std::size_t kSmallest = 96;  // A stand-in takes half of that.
   if (!may_evict()) return;
@@ -69,9 +77,7 @@ void QueuePages::evict_delivered(bool keeps_head, std::uint64_t least, const May
     Page* page = page_with(at);
     if (!page) {
       if (!may_write()) break;
-      page = &write_rest(at, end);
-      for (auto each = at; each <= page->positions.last; each = lane_.next_resident(each + 1))
-        lane_.mark_stored(each);
+      page = &store_from(at, end);
     }
     if (!entry.stored() || page->corrupt || (head && page == page_with(*head))) continue;
     page->has_hollow = true;
@@ -83,6 +89,7 @@ void QueuePages::evict_delivered(bool keeps_head, std::uint64_t least, const May
 
 std::optional<QueuePosition> QueuePages::next_to_fill(bool leads) {
   if (lane_.awaited_content()) return lane_.awaited_content();
+  if (const auto wanted = lane_.parking() ? lane_.next_wanted() : std::nullopt) return wanted;
   if (!leads || rests_ || !lane_.has_next_entry() || lane_.has_next()) return std::nullopt;
   return lane_.peek();
 }
@@ -99,7 +106,7 @@ bool QueuePages::fill_next(bool leads) {
       hollow += lane_.find(at)->is_hollow() ? 1 : 0;
     if (hollow != 0) disk_.lost(hollow, *page.corrupt);
     page.has_hollow = false;
-    lane_.lose(*position);
+    lane_.find(*position) ? lane_.lose(*position) : lose_shelved(page, *page.corrupt);
     lane_.paged_changed();
     return true;
   }
@@ -121,6 +128,7 @@ void QueuePages::fill(Page& page, const Chunk& chunk) {
     if (MessageRef content = StoredMessage::decode(stored.payload, stored.persistent))
       lane_.fill(*entry, std::move(content));
   }
+  if (has_shelved(page)) unshelve(page, chunk);
   hollow_end_ = std::min(hollow_end_, page.positions.first);
   // Other replicas may have supplied only a part of a damaged chunk.
   for (auto at = lane_.next_resident(page.positions.first); at <= page.positions.last;
@@ -135,7 +143,11 @@ void QueuePages::fill(Page& page, const Chunk& chunk) {
 ChunkView QueuePages::view_with(QueuePosition position) {
   assert(page_with(position));
   const Page& page = *page_with(position);
-  return {.bytes = page.bytes(), .place = page.chunk.place(), .positions = page.positions};
+  return {.bytes = page.bytes(),
+          .place = page.chunk.place(),
+          .positions = page.positions,
+          .counts = page.counts,
+          .delivered = delivered_};
 }
 
 }  // namespace coney

@@ -60,12 +60,14 @@ void HorizonKeeper::prepare_handover() {
 
 void HorizonKeeper::plan(std::uint64_t window, bool may_retreat) {
   assert(is_needed());
+  const bool sorts = core_.choice().needs_sorting();  // Such deliveries are announced.
   core_.lanes().for_each([&](QueueLevel level, MessageLane& lane) {
     lane.has_next();  // This moves next_fresh() over the messages that have left.
     const auto seen = seen_.find(level);
     const QueuePosition inherited = seen != seen_.end() ? seen->second : 0;
-    const QueuePosition next = lane.next_fresh();
-    horizon_.plan(level, next, std::max(next + window, inherited), may_retreat);
+    const QueuePosition next = lane.ordered_end();
+    horizon_.plan(level, next, std::max(next + (sorts ? 0 : window), inherited),
+                  may_retreat || sorts);
   });
   const auto change = horizon_.take_change();
   if (!change) return;

@@ -4,6 +4,7 @@
 #include <cassert>
 
 #include "broker/model/message/waiting_message.h"
+#include "broker/queue/core/message_sorter.h"
 #include "broker/queue/local/queue_tap.h"
 #include "broker/queue/wire/call_coding.h"
 
@@ -48,6 +49,9 @@ MessageLeader::Judgement MessageLeader::judge(const PublishRequest& publish) {
   queue_.lanes().storage_of(judgement.level);
   horizon_.plan_for(judgement.level);
   const bool takes_room = !queue_.core().will_expire_on_arrival(judgement.level, judgement.facts);
+  if (MessageSorter* sorter = queue_.core().choice().sorter();
+      sorter && takes_room && queue_.core().settings().overflow != Overflow::kDropHead)
+    sorter->expect(*message, uncommitted_.count());
   judged_ = {0, std::move(message), takes_room, publish.facts.is_transferred};
   return judgement;
 }
@@ -62,8 +66,27 @@ void MessageLeader::taken(QueuePosition position) {
 
 // ---- consumers ----
 
-std::uint64_t MessageLeader::prepare_to_attach(std::span<const QueuePosition> highest) {
+// A message beyond the horizon shows that the former leader has passed over others.
+std::uint64_t MessageLeader::prepare_to_attach(std::span<const QueuePosition> held) {
+  if (held.empty()) return 0;
+  MessageChoice& choice = queue_.core().choice();
+  std::vector<QueuePosition> highest;
+  for (auto end = held.end(); end != held.begin();) {
+    highest.push_back(end[-1]);
+    end = std::ranges::lower_bound(held, at_level(level_of(end[-1]), 0));
+  }
+  const bool has_skipped =
+      !horizon_.seen().empty() &&
+      !std::ranges::all_of(highest, std::bind_front(&HorizonKeeper::was_seen, &horizon_));
   std::uint64_t unread = 0;
+  if (choice.needs_sorting() || has_skipped) {
+    for (const QueuePosition position : held)
+      unread += choice.begin_sorting().prepare_claim(position);
+    queue_.cache().wake();
+    queue_.core().follow_rules();
+    queue_.lanes().store_changes();
+    return unread;
+  }
   for (const QueuePosition position : highest) {
     QueueStorage* const storage = queue_.lanes().find_storage(level_of(position));
     if (!storage || storage->read_up_to(place_of(position))) continue;
@@ -112,6 +135,7 @@ void MessageLeader::attach(const ProxyId& proxy, const AttachRequest& request) {
 bool MessageLeader::has_left(QueuePosition position) {
   MessageLane& lane = queue_.core().lanes().at(level_of(position));
   const MessageLane::Entry* entry = lane.find(place_of(position));
+  if (lane.is_parked(place_of(position))) return false;
   if (!entry) {
     const PagedRange* paged = lane.paged_at_or_behind(place_of(position));
     return !paged || paged->first > place_of(position);

@@ -30,7 +30,7 @@ class MessageLeader final : public LeaderQueue {
   bool is_idle() override { return queue_.is_idle() && browses_.empty(); }
   Judgement judge(const PublishRequest& publish) override;
   void taken(QueuePosition position) override;
-  std::uint64_t prepare_to_attach(std::span<const QueuePosition> highest) override;
+  std::uint64_t prepare_to_attach(std::span<const QueuePosition> held) override;
   void attach(const ProxyId& proxy, const AttachRequest& request) override;
   void detach(const ProxyId& proxy) override;
   void settle(const ProxyId& proxy, const SettleRequest& request) override;

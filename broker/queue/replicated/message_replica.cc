@@ -89,6 +89,8 @@ void MessageReplica::lead() {
   queue_.used();  // This replica does not know when the queue was last used at the former leader.
   for (auto& lane : queue_.lanes().storages()) lane.storage->limit_mark();
   horizon_.begin_leading();
+  // Only the first leader of a queue knows that no message has just been delivered.
+  if (!queue_.lanes().storages().empty()) queue_.core().choice().start_without_credit();
   if (QueueAnnotations* annotations = queue_.find_annotations()) annotations->begin_to_decide();
 }
 
@@ -187,7 +189,9 @@ void MessageReplica::apply(const QueueOperation& operation) {
     lanes.storage_of(level_of(settle->first)).left({place_of(settle->first), settle->count});
   }
   const auto* given_back = std::get_if<ReturnOperation>(&operation);
-  if (given_back && !queue_.core().leads()) {
+  const bool is_own_announcement =
+      given_back && given_back->counts == DeliveryCounts{} && replica_.leads();
+  if (given_back && !queue_.core().leads() && !is_own_announcement) {
     lanes.storage_of(level_of(given_back->first))
         .returned_elsewhere({place_of(given_back->first), given_back->count}, given_back->counts);
   }

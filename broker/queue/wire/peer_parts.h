@@ -190,6 +190,36 @@ void visit_parts(auto& fields, Part<QueueCounters> auto& counters) {
   for (auto& letters : counters.dead_letters) fields(letters);
 }
 
+// The nodes' clocks differ, so the wire carries an age in place of a steady_time().
+template <typename Time>
+void visit_as_age(auto& fields, Time& time) {
+  const std::uint64_t now = steady_time();
+  std::uint64_t age = time == 0 ? 0 : now - std::min(now, time) + 1;
+  fields(age);
+  if constexpr (!std::is_const_v<Time>) {
+    if (age != 0) time = now - std::min(now, age - 1);
+  }
+}
+
+void visit_parts(auto& fields, Part<GroupReport> auto& one) {
+  fields(one.key);
+  fields(one.messages);
+  fields(one.in_flight);
+  visit_as_age(fields, one.blocked_at);
+  fields(one.holder);
+  fields(one.awaits_retry);
+}
+
+void visit_parts(auto& fields, Part<DeliveryReport> auto& one) {
+  fields(one.holds_back);
+  fields(one.is_full);
+  fields(one.groups);
+  fields(one.notable_groups);
+  fields(one.measured_at);
+  fields(one.next_due_at);
+  fields(one.due);
+}
+
 void visit_parts(auto& fields, Part<PriorityCount> auto& one) {
   fields(one.priority);
   fields(one.messages);
@@ -223,13 +253,7 @@ void visit_parts(auto& fields, Part<QueueGauges> auto& gauges) {
   fields(gauges.leader);
   fields(gauges.behind);
   fields(gauges.active_consumer);
-  // The nodes' clocks differ, so the wire carries the oldest message's age instead of a time.
-  const std::uint64_t now = steady_time(), oldest = gauges.oldest_ready_at;
-  std::uint64_t age = oldest == 0 ? 0 : now - std::min(now, oldest) + 1;
-  fields(age);
-  if constexpr (!std::is_const_v<std::remove_reference_t<decltype(gauges)>>) {
-    if (age != 0) gauges.oldest_ready_at = now - std::min(now, age - 1);
-  }
+  visit_as_age(fields, gauges.oldest_ready_at);
   // The gauges come last in each message that has them, and those of version 0.2.0 end here.
   if (fields.at_end()) return;
   fields(gauges.messages_dlx);
@@ -239,6 +263,7 @@ void visit_parts(auto& fields, Part<QueueGauges> auto& gauges) {
   fields(gauges.messages_by_priority);
   if (!fields.at_end()) fields(gauges.majority_lost_at);
   if (!fields.at_end()) fields(gauges.replicas);
+  if (!fields.at_end()) fields(gauges.delivery);
 }
 
 }  // namespace coney

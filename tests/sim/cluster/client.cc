@@ -17,6 +17,9 @@ amqp::Table headers_of(const Outgoing& message) {
   if (message.delay_ms) headers.set("x-delay", Value::int64(*message.delay_ms));
   if (message.filter_value)
     headers.set("x-stream-filter-value", Value::text(*message.filter_value));
+  for (const auto& [name, text] : message.labels) headers.set(name, Value::text(text));
+  if (message.delivery_time)
+    headers.set("x-opt-delivery-time", Value::int64(*message.delivery_time));
   if (message.deduplication_key) {
     headers.set("x-deduplication-header", Value::text(*message.deduplication_key));
   }

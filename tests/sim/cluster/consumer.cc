@@ -36,7 +36,29 @@ void Consumer::take(const Received& delivery) {
   const MessageId id = world_.ledger.delivered(queue_, delivery, seen_, began_);
   if (queue_.is_stream()) check_offset(delivery.offset.value(), id);
   if (options_.no_ack || queue_.is_stream()) queue_.copies[id].is_acked = true;
+  if (queue_.rules.group_limit) check_group_limit(id);
   if (!options_.no_ack) unsettled_.emplace_back(delivery.tag, id);
+}
+
+// After a fault, a message may have been taken from a consumer that does not know it. The queue
+// then delivers that message again before it goes on with the group, unless it drops the message.
+void Consumer::check_group_limit(MessageId id) const {
+  const Message& message = world_.ledger[id];
+  if (message.group == 0 || queue_.is_target || world_.may_have_lost(queue_)) return;
+  const bool may_be_dropped = queue_.limits.any() || queue_.purged_until() >= 0s ||
+                              queue_.moved_to || queue_.shovelled_to || queue_.had_auto_ack;
+  const auto is_held = [&](const auto& each) {
+    const Message& held = world_.ledger[each.second];
+    if (held.group != message.group || each.second == id) return false;
+    if (world_.disturbances == 0) return true;
+    return !may_be_dropped && !held.expires && !held.is_relayed &&
+           held.priority == message.priority && held.publisher == message.publisher &&
+           each.second < id && queue_.copies.at(each.second).deliveries == 1 &&
+           queue_.rules.group_limit == 1;
+  };
+  if (std::ranges::count_if(unsettled_, is_held) + std::ranges::count_if(aside_, is_held) >=
+      *queue_.rules.group_limit)
+    violate(3, "{} delivers message {} while its group is closed", queue_.name, id);
 }
 
 void Consumer::check_offset(std::int64_t offset, MessageId id) {

@@ -43,6 +43,7 @@ class Consumer {
  private:
   Subscription subscription() const;
   void take(const Received& delivery);
+  void check_group_limit(MessageId id) const;
   void check_offset(std::int64_t offset, MessageId id);
 
   World& world_;

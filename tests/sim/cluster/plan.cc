@@ -160,7 +160,9 @@ void add_stream_clients(Plan& plan, Dice& dice, unsigned excluded) {
 
 }  // namespace
 
-Plan::Plan(std::uint64_t seed, std::string_view shortages, bool with_streams, bool always_mixes) {
+Plan::Plan(std::uint64_t seed, std::string_view shortages, bool with_streams, bool always_mixes,
+           bool with_rules)
+    : rule_percent(with_rules ? 75 : 0) {
   Dice dice(Dice(seed).next());
   const bool is_calm = dice.one_in(8);
   nodes = pick<std::size_t>(dice, {1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 4, 5, 5});

@@ -66,7 +66,7 @@ struct Plan {
   // With `shortages`, the run has no steps, and stages one scenario instead; see shortage_of().
   // With `with_streams`, the seed stands for another run, in which stream clients do most work.
   explicit Plan(std::uint64_t seed, std::string_view shortages = {}, bool with_streams = false,
-                bool always_mixes = false);
+                bool always_mixes = false, bool with_rules = false);
 
   const Shortage* shortage = nullptr;
 
@@ -90,6 +90,7 @@ struct Plan {
   bool is_mixed = false;          // The nodes and the clients also speak the other protocols.
   bool has_streams = false;       // There are clients of the stream protocol, too.
   bool favours_streams = false;   // They do most of the work.
+  unsigned rule_percent = 0;  // See Odds. Unless it is 0, messages have groups and delivery times.
   QueueType session_queue_type = QueueType::kClassic;  // of MQTT's persistent sessions
   std::uint64_t system_seed = 0, setup_seed = 0, audit_seed = 0;
   std::vector<Step> steps;

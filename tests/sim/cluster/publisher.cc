@@ -12,6 +12,23 @@ Publisher::Publisher(World& world, Session& session, Mode mode)
   if (mode == Mode::kConfirmed) session.begin_confirms();
 }
 
+// Some groups are much larger than others.
+void Publisher::label(Message& message, Outgoing& outgoing) {
+  message.group = static_cast<unsigned>(dice_.below(dice_.one_in(4) ? 3 : 40));
+  if (message.group != 0)
+    outgoing.labels = {{"x-group", std::to_string(message.group)},
+                       {"x-half", std::to_string(message.group % 20)}};
+  const auto is_lasting = [](const Queue* queue) { return queue->name.starts_with("q"); };
+  if (!dice_.one_in(number_ % 2 == 0 ? 2 : 30) || !std::ranges::all_of(message.queues, is_lasting))
+    return;
+  const Time delay = os::draw(dice_, 0s, std::min<Time>(world_.busy_until - now(), 8s));
+  const std::int64_t time = (os::this_machine().wall_clock() + delay) / 1ms + 1;
+  message.due_at = time * 1ms;
+  message.has_standard_time = dynamic_cast<Client*>(&session_) && dice_.one_in(2);
+  if (message.has_standard_time) return void(outgoing.delivery_time = time);
+  outgoing.labels.emplace_back("x-due", std::to_string(time));
+}
+
 MessageId Publisher::publish(const Route& route, Message message, bool mandatory) {
   message.queues = route.queues;
   message.is_relayed = route.is_relayed;
@@ -24,6 +41,8 @@ MessageId Publisher::publish(const Route& route, Message message, bool mandatory
     outgoing.time_to_live_ms = message.expires ? 390 : kOutOfReach;
   }
   if (message.is_relayed) outgoing.delay_ms = 1310;
+  if (world_.plan.rule_percent != 0 && now() < world_.busy_until && session_.sends_headers())
+    label(message, outgoing);
   const MessageId id = world_.ledger.add(std::move(message));
   if (world_.ledger[id].has_headers) {
     outgoing.filter_value = filter_value_of(id);

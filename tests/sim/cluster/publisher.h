@@ -25,11 +25,13 @@ class Publisher {
   void roll_back();
 
  private:
+  void label(Message& message, Outgoing& outgoing);
   void take_confirm(std::uint64_t number, bool includes_earlier, bool is_accepted);
 
   World& world_;
   Session& session_;
   const std::size_t number_;
+  Dice dice_{number_};
   std::map<std::uint64_t, MessageId> unanswered_;
 };
 

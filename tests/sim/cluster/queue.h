@@ -9,6 +9,7 @@
 
 #include "tests/sim/cluster/limits.h"
 #include "tests/sim/cluster/node.h"
+#include "tests/sim/cluster/rules.h"
 #include "tests/sim/cluster/settings.h"
 
 namespace coney::sim::cluster {
@@ -30,8 +31,8 @@ struct Copy {
   void remove(Time time) { removed_at = std::min(removed_at, time); }
 };
 
-// The last message of each publisher's connection and priority that was delivered.
-using Progress = std::map<std::pair<std::size_t, int>, MessageId>;
+// The last message of each publisher's connection, priority and group that was delivered.
+using Progress = std::map<std::tuple<std::size_t, int, unsigned>, MessageId>;
 
 struct Queue {
   std::string name;
@@ -49,6 +50,7 @@ struct Queue {
   bool was_not_found = false;  // by the audit, when all was calm
 
   Limits limits{};
+  Rules rules{};
   // These stay true when the reason has passed.
   bool may_expire = false;
   bool was_single = false;  // It had only one replica at some time.

@@ -19,7 +19,8 @@ namespace {
 using Clock = std::chrono::steady_clock;
 
 Plan plan_of(std::uint64_t seed, const RunnerOptions& options) {
-  return Plan(seed, options.shortages, options.with_streams, options.only_mixed);
+  return Plan(seed, options.shortages, options.with_streams, options.only_mixed,
+              options.with_rules);
 }
 
 // "guarantee 3", "crash" and so on.
@@ -51,8 +52,8 @@ void print_shrunk(std::uint64_t seed, const Plan& plan, const Outcome& outcome) 
   std::vector<std::size_t> numbers;
   numbers.reserve(smallest.steps.size());
   for (const Step& step : smallest.steps) numbers.push_back(step.number);
-  fmt::print("{} of its {} steps are enough: coney-sim cluster {}--seed {} --steps {}\n",
-             numbers.size(), plan.steps.size(),
+  fmt::print("{} of its {} steps are enough: coney-sim cluster {}{}--seed {} --steps {}\n",
+             numbers.size(), plan.steps.size(), plan.rule_percent != 0 ? "--delivery " : "",
              plan.favours_streams ? "--streams "
              : plan.is_mixed      ? "--mixed "
                                   : "",

@@ -14,8 +14,9 @@ struct RunnerOptions {
   std::uint64_t from = 1;
   std::optional<std::uint64_t> seeds;  // By default 100, or as many as fit into `seconds`.
   std::optional<double> seconds;
-  std::string list;         // a file with a seed at the start of each line; '#' begins a comment
-  std::size_t nodes = 0;    // Skips the seeds whose cluster has another size; 0 skips none.
+  std::string list;       // a file with a seed at the start of each line; '#' begins a comment
+  std::size_t nodes = 0;  // Skips the seeds whose cluster has another size; 0 skips none.
+  bool with_rules = false;
   bool only_mixed = false;  // Skips the seeds without MQTT and STOMP.
   std::string shortages;    // See Plan.
   bool with_streams = false;

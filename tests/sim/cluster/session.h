@@ -29,6 +29,8 @@ struct Outgoing {
   int priority = 0;          // With 0, the message has no priority.
   std::optional<std::int64_t> time_to_live_ms{}, delay_ms{};
   std::optional<std::string> filter_value{}, deduplication_key{};
+  std::vector<std::pair<std::string, std::string>> labels{};  // Headers for groups and times.
+  std::optional<std::int64_t> delivery_time{};                // Only AMQP 0-9-1 sends it.
 };
 
 // A message that was delivered or returned.
@@ -83,6 +85,7 @@ class Session {
   virtual void commit() = 0;
   virtual void roll_back() = 0;
 
+  virtual bool sends_headers() const { return true; }
   // Waits until the broker confirms every later publish.
   virtual void begin_confirms() = 0;
   virtual void listen_to_publishes(ConfirmHandler confirmed, MessageHandler returned) = 0;

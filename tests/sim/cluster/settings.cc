@@ -6,6 +6,7 @@
 #include <map>
 #include <vector>
 
+#include "broker/model/arguments/delivery_rules.h"
 #include "broker/model/arguments/queue_argument_table.h"
 #include "broker/model/policy/policy_key.h"
 #include "tests/sim/cluster/trace.h"
@@ -41,12 +42,17 @@ const Values& values_of(std::string_view key) {
        words({"at-least-once", "at-least-once", "at-least-once", "at-most-once"})},
       {"delayed-retry-max", numbers({520, 1310})},
       {"delayed-retry-min", numbers({130, 1130})},
+      {"delayed-retry-multiplier", numbers({1, 2})},
       {"delayed-retry-type", words({"all", "failed", "returned"})},
       {"delivery-limit", numbers({-1, 0, 2})},
+      {"delivery-rate", words({"12000/m", "2000/s"})},
+      {"delivery-time-header", words({"x-due"})},
       {"expires", numbers({2390, 9410})},
       {"federation-upstream", words({"nowhere"})},
       {"federation-upstream-pattern", {}},  // It excludes the key above.
       {"federation-upstream-set", {}},
+      {"group-by", words({"header:x-group", "header:x-group", "header:x-half"})},
+      {"group-max-unacked", numbers({1, 3, -1})},
       {"ha-mode", {}},
       {"ha-params", {}},
       {"ha-promote-on-failure", {}},
@@ -94,15 +100,23 @@ void complete(Dice& dice, amqp::Table& table, const std::string& prefix, const s
   if (std::ranges::any_of(table, is_about_dead_letters)) {
     table.set(prefix + "dead-letter-exchange", Value::text("dead." + name));
   }
-  if (table.find(prefix + "delayed-retry-type")) {
+  if (!table.find(prefix + "group-by")) table.erase(prefix + "group-max-unacked");
+  const bool backs_off = table.find(prefix + "delayed-retry-multiplier");
+  if (backs_off)
+    table.set(prefix + "delayed-retry-max", pick(dice, values_of("delayed-retry-max")));
+  if (backs_off || table.find(prefix + "delayed-retry-type")) {
     table.set(prefix + "delayed-retry-min", pick(dice, values_of("delayed-retry-min")));
   }
 }
 
-void draw_key(Dice& dice, amqp::Table& table, std::string_view key, Odds odds) {
+void draw_key(Dice& dice, amqp::Table& table, QueueType type, std::string_view key, Odds odds) {
   const std::string_view name = key.starts_with("x-") ? key.substr(2) : key;
   const Values& values = values_of(name);
-  const unsigned percent = name == odds.common_key ? 80 : odds.percent;
+  unsigned percent = name == odds.common_key ? 80 : odds.percent;
+  if (find_rule_key({{std::string(name), Value()}}, "", type == QueueType::kClassic)) {
+    if (odds.rule_percent == 0) return;
+    percent = odds.rule_percent / (name == "group-by" ? 1 : name.starts_with("delayed") ? 6 : 2);
+  }
   if (!values.empty() && dice.percent(percent)) table.set(key, pick(dice, values));
 }
 
@@ -162,7 +176,7 @@ std::string_view draw_common_key(Dice& dice) {
 amqp::Table draw_arguments(Dice& dice, QueueType type, const std::string& name, Odds odds) {
   amqp::Table table{{"x-queue-type", Value::text(queue_type_name(type))}};
   for (const QueueArgumentRow& row : queue_argument_rows()) {
-    if (row.known_to(type)) draw_key(dice, table, row.key, odds);
+    if (row.known_to(type)) draw_key(dice, table, type, row.key, odds);
   }
   if (type != QueueType::kStream && dice.percent(odds.percent)) {
     table.set("x-message-deduplication", Value::boolean(true));
@@ -176,7 +190,7 @@ amqp::Table draw_arguments(Dice& dice, QueueType type, const std::string& name, 
 amqp::Table draw_policy(Dice& dice, QueueType type, const std::string& name, Odds odds) {
   amqp::Table table;
   for (const PolicyKey& key : policy_keys()) {
-    if (key.supported_by(type)) draw_key(dice, table, key.name, odds);
+    if (key.supported_by(type)) draw_key(dice, table, type, key.name, odds);
   }
   complete(dice, table, "", name);
   return table;

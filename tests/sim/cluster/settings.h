@@ -36,6 +36,7 @@ struct Settings {
 struct Odds {
   unsigned percent = 0;
   std::string_view common_key{};  // This one is likely in any case.
+  unsigned rule_percent = 0;      // For groups, rates, delivery times and their like.
 };
 
 // One of the keys that change most of a queue's behaviour, or none.

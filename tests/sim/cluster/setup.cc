@@ -253,7 +253,7 @@ void add_shovel(World& world, Dice& dice, Queue& source) {
 
 void add_topology(World& world, Dice& dice) {
   Client client(world.any_node(dice));
-  const Odds odds{pick(dice, {0U, 4U, 10U, 20U}), world.plan.common_key};
+  const Odds odds{pick(dice, {0U, 4U, 10U, 20U}), world.plan.common_key, world.plan.rule_percent};
   Route fanout{"spread", "a.b"}, relayed{"later", "a.b", {}, true};
   for (std::uint64_t n = 1, count = dice.between(1, world.plan.favours_streams ? 2 : 5); n <= count;
        ++n) {
@@ -297,6 +297,7 @@ Queue& new_queue(World& world, Dice& dice, std::optional<QueueType> wanted) {
 
 void note_settings(const World& world, Queue& queue) {
   queue.limits.tighten(queue.settings);
+  queue.rules.note(queue.settings);
   queue.may_expire |= queue.settings.limit("expires").has_value();
   queue.was_single |= world.nodes.size() == 1 || queue.settings.replicas(world.nodes.size()) == 1;
 }

@@ -107,7 +107,12 @@ void check_restored(const World& world, Node& spare, const Expected& expected) {
     note("looks for {} messages in the restored {}", ids.size(), queue);
     std::set<MessageId> missing(ids.begin(), ids.end());
     while (!missing.empty()) {
-      const auto delivery = client.get(queue, true);
+      std::optional<Delivery> delivery = client.get(queue, true);
+      // The messages may wait for their times, or for the rate.
+      for (const Time until = now() + 10s;
+           !delivery && world.plan.rule_percent != 0 && now() < until;
+           delivery = client.get(queue, true))
+        sleep(5ms);
       if (!delivery) {
         violate(1, "the backup lacks {} messages of {}, first {}", missing.size(), queue,
                 *missing.begin());

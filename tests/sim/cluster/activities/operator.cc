@@ -80,7 +80,8 @@ void change_policy(World& world, Dice& dice) {
   if (!queue) return;
   const Disturbance disturbance(world);
   Settings& settings = queue->settings;
-  amqp::Table policy = draw_policy(dice, settings.type, queue->name, {pick(dice, {0U, 0U, 10U})});
+  amqp::Table policy = draw_policy(dice, settings.type, queue->name,
+                                   {pick(dice, {0U, 0U, 10U}), {}, world.plan.rule_percent});
   // Arguments that clients rely on stay.
   for (const char* key : {"overflow", "dead-letter-strategy", "dead-letter-exchange",
                           "dead-letter-routing-key", "initial-cluster-size"}) {

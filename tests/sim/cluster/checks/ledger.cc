@@ -68,6 +68,7 @@ MessageId Ledger::delivered(Queue& queue, const Received& delivery, Progress& se
   queue.last_delivery_at = now();
   const bool may_repeat = queue.is_target || messages_[id].is_relayed;
   if (queue.is_stream() || may_repeat || world_.may_have_lost(queue)) return id;
+  check_timing(queue, id, asked_at);
   const bool may_be_back =
       copy.is_purged_without_replicas && world_.has_failed_writes && world_.has_restarted;
   if (copy.removed_at < asked_at && !may_be_back) {
@@ -104,12 +105,27 @@ void Ledger::check_flag(Queue& queue, MessageId id, bool redelivered, Progress& 
   if (!redelivered && std::exchange(queue.copies[id].came_unflagged, true)) {
     violate(3, "{} has delivered message {} twice without the flag", queue.name, id);
   }
-  const std::pair lane(messages_[id].publisher, messages_[id].priority);
-  if (!redelivered && seen[lane] > id) {
+  const Message& message = messages_[id];
+  const std::tuple lane(message.publisher, message.priority,
+                        queue.rules.was_grouped ? message.group : 0);
+  const bool keeps_place = message.due_at == 0s || (message.group != 0 && queue.rules.group_limit);
+  if (!redelivered && keeps_place && seen[lane] > id) {
     violate(3, "{} delivers message {} after {} without the flag", queue.name, id, seen[lane]);
   }
   seen[lane] = std::max(seen[lane], id);
   queue.progress[lane] = std::max(queue.progress[lane], id);
+}
+
+// A leader whose clock was ahead for a while may deliver early.
+void Ledger::check_timing(Queue& queue, MessageId id, Time asked_at) const {
+  const Message& message = messages_[id];
+  const bool waits = message.has_standard_time ? queue.settings.type == QueueType::kQuorum
+                                               : queue.rules.reads_time_header;
+  const auto is_early = [&](Node& node) { return node.machine().wall_clock() < message.due_at; };
+  if (waits && std::ranges::all_of(world_.nodes, is_early) && !world_.has_moved_clocks)
+    violate(11, "{} delivers message {} before its time", queue.name, id);
+  if (!queue.rules.fits_rate(std::max(asked_at, message.published_at)))
+    violate(11, "{} exceeds its rate with message {}", queue.name, id);
 }
 
 // A disturbance may change the leader several times. A single replica flags all its messages after
@@ -189,7 +205,9 @@ bool Ledger::may_have_pushed_out(const Queue& queue, const Message& message) con
     if (std::ranges::count(other->queues, &queue) == 0) continue;
     if (other->is_relayed) return true;
     const bool is_earlier = other->confirmed_at < message.published_at && other->sendings == 1;
-    if (is_earlier && other->priority == message.priority) {
+    // An earlier message counts too while it is passed over, or waits for a retry.
+    const bool may_stay = queue.rules.had_retries || queue.rules.was_grouped || other->due_at != 0s;
+    if (is_earlier && other->priority == message.priority && (queue.is_stream() || !may_stay)) {
       if (room_in_front <= 0) continue;
       room_in_front -= static_cast<std::int64_t>(other->size);
     }

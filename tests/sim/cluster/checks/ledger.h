@@ -24,6 +24,9 @@ struct Message {
   bool has_headers = false;   // Its own value for deduplication, and a value for stream filters.
   bool is_relayed = false;    // Its exchange passes it on by way of a queue, perhaps twice.
   unsigned sendings = 1;      // Repetitions count, unless they have a name and a publishing id.
+  unsigned group = 0;         // 0 is none. The header x-half makes one group of two.
+  Time due_at{};              // Its delivery time by the wall clock, if it has one.
+  bool has_standard_time = false;  // That is in x-opt-delivery-time, and not in x-due.
   Time published_at{};
   Time confirmed_at = os::kNever;
 };
@@ -72,6 +75,7 @@ class Ledger {
  private:
   std::vector<MessageId> confirmed_for(const Queue& queue, Time before) const;
   void check_flag(Queue& queue, MessageId id, bool redelivered, Progress& seen) const;
+  void check_timing(Queue& queue, MessageId id, Time asked_at) const;
   void check_needless_flags(Queue& queue) const;
   // The queue that should have had the message and did not; null if there is none.
   const Queue* loser(const Queue& queue, MessageId id) const;

@@ -242,7 +242,7 @@ Queue draw_queue(Dice& dice, const Plan& plan) {
   const QueueType type =
       pick(dice, {kClassic, kClassic, kClassic, kClassic, kQuorum, kQuorum, kQuorum, kStream});
   Queue queue{fresh_name(dice, "same"), {type}};
-  const Odds odds{15, plan.common_key};
+  const Odds odds{15, plan.common_key, plan.rule_percent};
   const bool by_policy = dice.one_in(3);
   queue.settings.arguments = draw_arguments(dice, type, queue.name, by_policy ? Odds{} : odds);
   if (by_policy) queue.settings.policy = draw_policy(dice, type, queue.name, odds);
@@ -253,6 +253,9 @@ Queue draw_queue(Dice& dice, const Plan& plan) {
     queue.settings.arguments.erase("x-" + key);
     queue.settings.policy.erase(key);
   }
+  // Within a step, a rate would make the answers depend on the timing.
+  queue.settings.arguments.erase("x-delivery-rate");
+  queue.settings.policy.erase("delivery-rate");
   // A duplicate counts towards the length of a replicated queue until it is committed.
   if (queue.settings.has("overflow")) queue.settings.arguments.erase("x-message-deduplication");
   return queue;

@@ -15,6 +15,7 @@ v10::Entries annotations_of(const Outgoing& message) {
   v10::Entries entries;
   if (message.delay_ms) entries.emplace_back("x-delay", *message.delay_ms);
   if (message.filter_value) entries.emplace_back("x-stream-filter-value", *message.filter_value);
+  for (const auto& [name, text] : message.labels) entries.emplace_back(name, text);
   if (message.deduplication_key)
     entries.emplace_back("x-deduplication-header", *message.deduplication_key);
   return entries;

@@ -33,6 +33,7 @@ std::uint64_t MqttSession::publish(const Outgoing& message) {
   mqtt::Publish packet{std::string(message.key), std::string(message.body), options_.qos};
   std::ranges::replace(packet.topic, '.', '/');
   if (message.time_to_live_ms) packet.expiry_seconds = *message.time_to_live_ms / 1000 + 1;
+  for (const auto& [name, text] : message.labels) packet.user_properties.emplace_back(name, text);
   if (message.deduplication_key) {
     packet.user_properties.emplace_back("x-deduplication-header", *message.deduplication_key);
   }

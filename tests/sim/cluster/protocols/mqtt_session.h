@@ -36,6 +36,7 @@ class MqttSession final : public Session {
     confirmed_ = std::move(confirmed);
   }
   // REQUIRES: the message is persistent, and has neither a priority nor a delay.
+  bool sends_headers() const override { return options_.connect.version != mqtt::Version::k311; }
   std::uint64_t publish(const Outgoing& message) override;
   // Version 3.1.1 has the broker's limit, which is 10.
   void limit_unsettled(std::uint16_t most, bool /*is_shared*/) override {

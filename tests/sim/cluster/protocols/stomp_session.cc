@@ -16,6 +16,7 @@ stomp::Headers send_headers(const Outgoing& message) {
   if (message.time_to_live_ms) headers["expiration"] = std::to_string(*message.time_to_live_ms);
   if (message.delay_ms) headers["x-delay"] = std::to_string(*message.delay_ms);
   if (message.filter_value) headers["x-stream-filter-value"] = *message.filter_value;
+  for (const auto& [name, text] : message.labels) headers[name] = text;
   if (message.deduplication_key) headers["x-deduplication-header"] = *message.deduplication_key;
   return headers;
 }

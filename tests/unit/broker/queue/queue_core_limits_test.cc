@@ -39,6 +39,7 @@ class World : public QueueSink {
   }
   bool has_room_for_dead_letter() override { return has_room; }
   std::uint64_t least_age(std::optional<ArrivalTimes::Span>) override { return age; }
+  std::uint64_t uptime() override { return now; }
   void dead_letter(DeadLetter letter) override {
     log_.push_back(std::string(letter.message->body()) + " " + std::string(name_of(letter.reason)));
     letters.push_back(std::move(letter));
@@ -86,7 +87,7 @@ class World : public QueueSink {
   Log take_log() { return std::exchange(log_, {}); }
 
   bool has_room = true;
-  std::uint64_t age = 0;
+  std::uint64_t age = 0, now = 0;
   QueueCore core;
   std::vector<QueuePosition> positions;
   std::vector<DeliveryCounts> counts;
@@ -542,8 +543,47 @@ TEST(QueueCoreDelayedRetry, MessageWaitsLongerEachTimeUpToTheMaximum) {
   queue.core.set_steady_time(500);
   queue.core.expire();
   EXPECT_EQ(queue.take_log(), Log{"1:a!"});
-  queue.core.requeue(queue.positions.back(), 1, Return::kGivenBack);
+  queue.core.requeue(queue.positions.back(), 1, Return::kFailed);
   EXPECT_EQ(queue.core.next_retry(), 1200u);
+}
+
+// 'r' is basic.reject, and 'n' is basic.nack.
+std::vector<std::uint64_t> delays_after(std::string_view returns, std::int64_t most,
+                                        double factor) {
+  World queue({.delayed_retry = DelayedRetry::kAll,
+               .delayed_retry_min = 10,
+               .delayed_retry_max = most,
+               .delayed_retry_multiplier = factor});
+  queue.publish("a");
+  std::vector<std::uint64_t> delays;
+  for (std::uint64_t now = 0; const char how : returns) {
+    EXPECT_EQ(queue.get(false), "a");
+    queue.core.requeue(0, 1, how == 'r' ? Return::kFailed : Return::kGivenBack);
+    delays.push_back(queue.core.next_retry().value() - now);
+    queue.core.set_steady_time(now += delays.back());
+  }
+  return delays;
+}
+
+TEST(QueueCoreDelayedRetry, DelayGrowsAsInRabbitMqOrByItsMultiplier) {
+  using Delays = std::vector<std::uint64_t>;
+  EXPECT_EQ(delays_after("rrr", 0, 0), (Delays{10, 10, 10}));
+  EXPECT_EQ(delays_after("nnrrnr", 90, 0), (Delays{10, 10, 10, 20, 20, 30}));
+  EXPECT_EQ(delays_after("nrn", 0, 3), (Delays{10, 30, 90}));
+  EXPECT_EQ(delays_after("nnn", 20, 1.5), (Delays{10, 15, 20}));
+}
+
+TEST(QueueCoreDelayedRetry, WaitingMessageCountsTowardsTheLimitAndIsPurged) {
+  World queue({.max_length = 1,
+               .overflow = Overflow::kRejectPublish,
+               .delayed_retry = DelayedRetry::kAll,
+               .delayed_retry_min = 10});
+  queue.publish("a");
+  queue.get(false);
+  queue.core.requeue(0, 1, Return::kFailed);
+  EXPECT_TRUE(queue.core.refuses(1));
+  EXPECT_EQ(queue.core.purge(), 1u);
+  EXPECT_EQ(queue.core.next_retry(), std::nullopt);
 }
 
 TEST(QueueCoreDelayedRetry, TypeSaysWhichOnesWait) {
@@ -574,6 +614,71 @@ TEST(QueueCoreDelayedRetry, OthersAreDeliveredMeanwhileAndAcksDoNotReachIt) {
   EXPECT_EQ(queue.get(), "");
   queue.core.set_steady_time(100);
   EXPECT_EQ(queue.get(), "a");
+}
+
+// ---- groups and rates ----
+
+QueueSettings grouped_by_type() {
+  return {.order = {.group_by = GroupBy{.property = &amqp::PropertyList::type}}};
+}
+
+void publish_grouped(World& queue, const Log& bodies, bool tracked = false) {
+  for (const std::string& body : bodies) queue.publish(body, {.type = body.substr(0, 1)}, tracked);
+}
+
+TEST(QueueCoreGroups, MessagesThatWereOutBeforeTheRuleComeBackOneByOne) {
+  World queue({});
+  publish_grouped(queue, {"a0", "a1", "a2", "b0"});
+  queue.consume(1, 2);
+  queue.core.change_settings(std::make_shared<QueueSettings>(grouped_by_type()));
+  queue.core.requeue(0, 2, Return::kFailed);
+  EXPECT_EQ(queue.take_log(), (Log{"1:a0", "1:a1", "1:b0", "1:a0!"}));
+  queue.core.acknowledge(0, 1);
+  EXPECT_EQ(queue.take_log(), Log{"1:a1!"});
+  queue.core.change_settings(plain_queue_settings());
+  queue.core.acknowledge(3, 1);
+  EXPECT_EQ(queue.take_log(), Log{"1:a2"});
+  EXPECT_FALSE(queue.core.choice().has_rules());
+}
+
+TEST(QueueCoreGroups, BlockedMessagesExpireAndAreDroppedOldestFirst) {
+  QueueSettings settings = grouped_by_type();
+  settings.max_length = 2;
+  settings.message_ttl = 10;
+  settings.dead_letter_exchange = "";
+  World queue(settings);
+  queue.consume(1);
+  publish_grouped(queue, {"a0", "a1", "a2", "b0", "a3"});
+  EXPECT_EQ(queue.take_log(), (Log{"1:a0", "1:b0", "a1 maxlen"}));
+  queue.core.set_time(queue.core.next_expiry().value());
+  queue.core.expire();
+  EXPECT_EQ(queue.take_log(), (Log{"a2 expired", "a3 expired"}));
+}
+
+TEST(QueueCoreGroups, StoredMessageIsDeliveredOnceTheLogHasItsAnnouncement) {
+  World queue(grouped_by_type());
+  publish_grouped(queue, {"a0", "a1", "b0", "c0"}, true);
+  queue.consume(1, 2);
+  const auto batch = queue.core.choice().announcements().take_unlogged();
+  EXPECT_EQ(batch.positions, (std::vector<QueuePosition>{0, 2}));
+  EXPECT_EQ(queue.take_log(), Log{});
+  queue.core.announced(batch.end);
+  EXPECT_EQ(queue.take_log(), (Log{"1:a0", "1:b0"}));
+  EXPECT_EQ(queue.core.lanes().lowest().ordered_end(), 0u);
+}
+
+TEST(QueueCoreRate, ConsumersAndGetShareItAndAPauseSavesNothingUp) {
+  World queue({.delivery_interval = 100'000'000});
+  publish_grouped(queue, {"a", "b", "c", "d"});
+  EXPECT_EQ(queue.get_all(), "a");
+  queue.consume(1);
+  queue.consume(2);
+  EXPECT_EQ(queue.core.choice().wakes_at(), 100u);
+  for (const std::uint64_t time : {99, 100, 199, 5000, 5001}) {
+    queue.now = time;
+    queue.core.follow_rules();
+    EXPECT_EQ(queue.take_log().size(), time % 100 == 0 ? 1u : 0u) << time;
+  }
 }
 
 // ---- single active consumer ----
