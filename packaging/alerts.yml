@@ -144,6 +144,16 @@ groups:
         for: 0s
         labels: {severity: critical}
         annotations: {summary: "The consumers of {{ $labels.name }} in {{ $labels.vhost }} acknowledge nothing."}
+      - alert: ConeyGroupStuck
+        expr: max without (instance, pod, severity) (coney_finding{kind="group_stuck"})
+        for: 0s
+        labels: {severity: critical}
+        annotations: {summary: "A message group of {{ $labels.name }} in {{ $labels.vhost }} is stuck."}
+      - alert: ConeyDeliveryIndexFull
+        expr: max without (instance, pod, severity) (coney_finding{kind="delivery_index_full"})
+        for: 0s
+        labels: {severity: critical}
+        annotations: {summary: "{{ $labels.name }} in {{ $labels.vhost }} lacks the memory for more groups and delivery times."}
       - alert: ConeyMessageHeld
         expr: max without (instance, pod, severity) (coney_finding{kind="message_held"})
         for: 5m

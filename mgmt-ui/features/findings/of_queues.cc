@@ -114,7 +114,8 @@ class QueueCheck {
   }
   // Consumers that are reconnecting are as slow as they were.
   bool has_slow_consumers() const {
-    if (!memory_.had_consumers || memory_.unattended.is_due()) return false;
+    if (!memory_.had_consumers || memory_.unattended.is_due() || memory_.ruled.is_due())
+      return false;
     return (memory_.falling_behind.is_due() && is_long()) || memory_.is_late() || has_grown();
   }
   // With a large prefetch, a message waits for its turn behind all others that the consumer holds.
@@ -177,6 +178,7 @@ class QueueCheck {
                      .tab = "unacked",
                      .shared_title = "Consumers of {} queues are about to time out"};
     }
+    if (auto finding = of_rules()) return finding;
     if (memory_.is_stuck()) {
       return Finding{
           .kind = "not_acknowledging",
@@ -206,6 +208,35 @@ class QueueCheck {
             " leaves them to other consumers.",
         .tab = "unacked",
         .shared_title = "Messages in {} queues have been unacked for a long time"};
+  }
+
+  // A key is a part of a message, so only those who may read the queue get to see it.
+  std::optional<Finding> of_rules() const {
+    if (const auto* group = memory_.stuck_group()) {
+      return Finding{
+          .kind = "group_stuck",
+          .weight = 615,
+          .title = "A message group in " + name_ + " is stuck",
+          .reason = joined(
+              {fmt::format("{} waiting behind a message that was first delivered {} ago.",
+                           amount_is(static_cast<double>(group->messages), "message"),
+                           duration(static_cast<double>(memory_.observed_at - group->since))),
+               holding()}),
+          .fix =
+              "The queue's page shows the group and its holder. Check that consumer, or set a "
+              "delivery limit if the message keeps failing. If the work takes this long, set a "
+              "threshold with a longer pause.",
+          .shared_title = "Message groups in {} queues are stuck"};
+    }
+    if (!memory_.last.has_full_index) return std::nullopt;
+    return Finding{.kind = "delivery_index_full",
+                   .weight = 605,
+                   .title = name_ + " lacks the memory for more groups and delivery times",
+                   .reason =
+                       "Newer messages wait until earlier ones have left, whatever their groups "
+                       "and times are.",
+                   .fix = "Raise the node's memory limit, or reduce the backlog.",
+                   .shared_title = "{} queues lack the memory for more groups and delivery times"};
   }
 
   std::string silence() const {
@@ -310,7 +341,7 @@ class QueueCheck {
 bool is_suspect(const QueueMemory& memory) {
   const bool is_late = memory.is_late() && !memory.unattended.is_due();
   return (memory.is_long() || is_late || memory.is_stuck() || memory.is_abandoned() ||
-          memory.dying.is_due()) &&
+          memory.stuck_group() || memory.last.has_full_index || memory.dying.is_due()) &&
          !may_go_unread(memory);
 }
 

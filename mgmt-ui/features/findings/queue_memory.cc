@@ -24,6 +24,7 @@ void QueueMemory::observe(const QueueSample& sample, Millisecond now, Millisecon
   const bool has_messages = last.ready + last.unacknowledged != 0;
   unattended.update(has_messages && last.consumers == 0, now, kTimeToConnect + extra_grace);
   undated.update(last.ready != 0 && last.oldest_ready_at == 0, now, 0);
+  ruled.update(last.waits_by_rule, now, 0, kShortLinger);
   follow_counters(before);
   follow_growth(extra_grace);
   follow_thresholds(kTimeToConnect + extra_grace);
@@ -48,7 +49,8 @@ void QueueMemory::follow_counters(const QueueSample& before) {
   silent.update(holding.has_begun() && settled == 0, observed_at, longest_ack_pause());
   // One message for each consumer may be a long task, which keeps no other message waiting.
   const bool holds_more = last.unacknowledged > last.consumers || limit(&Threshold::max_ack_pause);
-  const bool keeps_waiting = last.ready != 0 || (holds_more && !last.all_are_scheduled);
+  const bool keeps_waiting =
+      (last.ready != 0 && !ruled.is_due()) || (holds_more && !last.all_are_scheduled);
   // A stuck consumer that reconnects is still stuck.
   const bool may_return = stuck.is_due() && settled == 0 && last.ready != 0;
   stuck.update(silent.has_begun() && last.consumers != 0 && keeps_waiting, observed_at,
@@ -114,6 +116,15 @@ bool QueueMemory::is_late() const {
 Millisecond QueueMemory::longest_ack_pause() const {
   constexpr std::uint64_t kUsualSeconds = 50;
   return 1000 * limit(&Threshold::max_ack_pause).value_or(kUsualSeconds);
+}
+
+// Waiting for a retry is the queue's own rule, unless the message keeps failing.
+const QueueSample::BlockedGroup* QueueMemory::stuck_group() const {
+  const auto found = std::ranges::find_if(last.blocked_groups, [this](const auto& group) {
+    return observed_at >=
+           group.since + std::max(longest_ack_pause(), group.awaits_retry ? 10 * kOneMinute : 0);
+  });
+  return found == last.blocked_groups.end() ? nullptr : &*found;
 }
 
 double QueueMemory::ack_rate() const {

@@ -4,6 +4,7 @@
 
 #include <array>
 #include <memory>
+#include <vector>
 
 #include "broker/topology/threshold.h"
 #include "mgmt-ui/features/findings/lasting.h"
@@ -29,6 +30,13 @@ struct QueueSample {
   bool all_are_scheduled = false;        // Those consumers also have room for more.
   // The longest time for which one consumer has held several messages and settled none.
   Millisecond silent_for = 0;
+  bool waits_by_rule = false, has_full_index = false;  // See DeliveryReport.
+  struct BlockedGroup {
+    Millisecond since = 0;
+    std::uint64_t messages = 0;
+    bool awaits_retry = false;
+  };
+  std::vector<BlockedGroup> blocked_groups{};  // The longest blocked comes first.
 };
 
 struct QueueMemory {
@@ -53,6 +61,7 @@ struct QueueMemory {
   bool has_silent_consumer() const { return last.silent_for >= longest_ack_pause(); }
   bool is_stuck() const { return stuck.is_due() || has_silent_consumer(); }
   Millisecond longest_ack_pause() const;
+  const QueueSample::BlockedGroup* stuck_group() const;  // May be null.
   // Per second, since the consumers last held nothing.
   double ack_rate() const;
   // Per second, since the messages began to die.
@@ -75,6 +84,7 @@ struct QueueMemory {
   Lasting silent{};          // Besides, none is acknowledged.
   Lasting stuck{};           // Besides, other messages wait.
   Lasting dying{};
+  Lasting ruled{};    // Its own rule keeps messages from consumers that have room.
   Lasting undated{};  // Its oldest message has no time of arrival, as after a restart.
   Lasting too_long{}, too_old{}, too_few_consumers{};
 

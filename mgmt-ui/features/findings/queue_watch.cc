@@ -9,14 +9,23 @@ namespace {
 // A stream keeps the messages that were read, so only its consumers count.
 QueueSample sample_of(const CatalogQueue& queue, const QueueStats& stats) {
   if (queue.settings->type == QueueType::kStream) return {.consumers = stats.gauges.consumers};
-  return {.ready = stats.gauges.messages_ready,
-          .unacknowledged = stats.gauges.messages_unacknowledged,
-          .consumers = stats.gauges.consumers,
-          .delivered = stats.counts[kDeliver] + stats.counts[kDeliverNoAck],
-          .acknowledged = stats.counts[kAck],
-          .dead_letters = stats.dead_letters,
-          .oldest_ready_at = stats.gauges.oldest_ready_at,
-          .leader = stats.gauges.leader};
+  QueueSample sample{.ready = stats.gauges.messages_ready,
+                     .unacknowledged = stats.gauges.messages_unacknowledged,
+                     .consumers = stats.gauges.consumers,
+                     .delivered = stats.counts[kDeliver] + stats.counts[kDeliverNoAck],
+                     .acknowledged = stats.counts[kAck],
+                     .dead_letters = stats.dead_letters,
+                     .oldest_ready_at = stats.gauges.oldest_ready_at,
+                     .leader = stats.gauges.leader};
+  for (const DeliveryReport& report : stats.gauges.delivery) {
+    sample.waits_by_rule = report.holds_back;
+    sample.has_full_index = report.is_full;
+    for (const GroupReport& group : report.notable_groups) {
+      if (group.blocked_at != 0)
+        sample.blocked_groups.push_back({group.blocked_at, group.messages, group.awaits_retry});
+    }
+  }
+  return sample;
 }
 
 // The first dead letters of a queue may be the reason why it gets a memory.

@@ -7,6 +7,7 @@
 #include "broker/model/dead_letter/death.h"
 #include "broker/model/policy/explanation.h"
 #include "mgmt-ui/rabbitmq/resources/client_rows.h"
+#include "mgmt-ui/rabbitmq/resources/delivery_rows.h"
 #include "mgmt-ui/rabbitmq/resources/rows.h"
 #include "mgmt-ui/rabbitmq/resources/traffic_rows.h"
 #include "mgmt-ui/views/stats/message_stats.h"
@@ -97,8 +98,10 @@ void put_classic(const Call& call, const CatalogQueue& queue, const QueueStats& 
   const std::uint64_t in_memory = gauges.messages_ram;
   const std::uint64_t unacknowledged = std::min(gauges.messages_unacknowledged, in_memory);
   to["messages_unacknowledged_ram"] = unacknowledged;
-  to["messages_ready_ram"] = in_memory - unacknowledged;
+  to["messages_ready_ram"] = std::min(in_memory - unacknowledged, gauges.messages_ready);
   to["storage_version"] = 2;
+  if (gauges.messages_delayed != 0 || !gauges.delivery.empty())
+    to["messages_delayed"] = gauges.messages_delayed;
   const std::uint64_t head = gauges.head_message_timestamp;
   put(to, "head_message_timestamp", head == 0 ? json::value() : json::value(head), with_null);
   put(to, "exclusive_consumer_tag", exclusive_consumer_tag(call, queue), with_null);
@@ -250,6 +253,8 @@ void put_queue_statistics(const Call& call, const CatalogQueue& queue, const Col
   }
   to["memory"] = stats.gauges.memory;
   if (stats.gauges.paused) to["paused"] = true;
+  if (view == QueueView::kAlone && !stats.gauges.delivery.empty())
+    to["delivery"] = delivery_row(call, queue, stats.gauges.delivery.front());
   if (stats.gauges.oldest_ready_at != 0) {
     const std::uint64_t now = statistics.now();
     to["oldest_ready_age_ms"] = now - std::min(now, stats.gauges.oldest_ready_at);

@@ -57,7 +57,27 @@ export interface Alarm {
   limit: number;
 }
 
+export interface MessageGroup {
+  key: string | null;
+  messages: number;
+  in_flight: number;
+  blocked_ms: number | null;
+  awaits_retry: boolean;
+  holder: { consumer_tag: string; connection_name: string } | null;
+}
+
+export interface Delivery {
+  holds_back: boolean;
+  index_full: boolean;
+  group_count: number;
+  groups: MessageGroup[];
+  next_due_at: number | null;
+  due: { until: number | null; messages: number }[];
+}
+
 export interface Queue {
+  delivery?: Delivery;
+  messages_delayed?: number;
   internal?: boolean;
   name: string;
   vhost: string;

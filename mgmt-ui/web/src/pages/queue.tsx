@@ -15,6 +15,7 @@ import { bytes, count, duration, percent, rate, time } from '../ui/value';
 import { AddBinding, BindingsTable } from './bindings';
 import { ConsumerRows } from './consumers';
 import { DeadLetterWorkbench } from './dead_letters';
+import { DeliveryRules } from './delivery';
 import { EffectiveArguments } from './effective_arguments';
 import { Figures } from './figures';
 import { ConnectionLink } from './links';
@@ -89,7 +90,7 @@ function QueueConsumers(props: { queue: Queue }) {
       {!!queue.consumers && (
         <p class="note">
           Consumer capacity is {percent(queue.consumer_capacity)}. This is the share of time in which the queue could deliver a message immediately.{' '}
-          {!!queue.messages_ready && howToSpeedUp(queue)}
+          {!!queue.messages_ready && !queue.delivery?.holds_back && howToSpeedUp(queue)}
         </p>
       )}
       <ConsumerRows rows={queue.consumer_details} without={kKnownOfQueue} empty="This queue has no consumers." />
@@ -147,6 +148,7 @@ function QueueOverview(props: { queue: Queue }) {
           {!isStream && <ChartPanel title="Age of the oldest message" series={agesOf(queue)} unit="seconds" />}
         </div>
       )}
+      {queue.delivery && <DeliveryRules delivery={queue.delivery} />}
       <DeadLetters queue={queue} />
       {isReplicated(queue) && <Members queue={queue} />}
       <div class="panels">
@@ -196,6 +198,7 @@ function lengthsOf(queue: Queue): { name: string; value: string }[] {
   return [
     { name: 'Ready', value: count(queue.messages_ready) },
     { name: 'Unacked', value: count(queue.messages_unacknowledged) },
+    ...(queue.messages_delayed ? [{ name: 'Delayed', value: count(queue.messages_delayed) }] : []),
     { name: 'Total', value: count(queue.messages) },
     { name: 'Oldest ready', value: duration(queue.oldest_ready_age_ms) },
   ];

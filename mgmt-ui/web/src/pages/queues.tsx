@@ -22,6 +22,9 @@ const kShort: [setting: string, label: string][] = [
   ['max-priority', 'Pri'],
   ['single-active-consumer', 'SAC'],
   ['delivery-limit', 'DlL'],
+  ['group-by', 'Grp'],
+  ['delivery-rate', 'Rate'],
+  ['delivery-time-header', 'Due'],
 ];
 
 export function QueueFeatures(props: { queue: Queue }) {
