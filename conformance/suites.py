@@ -115,11 +115,12 @@ SUITES = (
           own_brokers=True,
           side_by_side=_scripts("alerts cluster_backups formation incidents damage guarantees membership operating "
                                 "check backups streams lost_logs lost_majority released moves mqtt_clients "
-                                "amqp10_clients stream_operators inbox search watches length_limits epochs budget")),
+                                "amqp10_clients stream_operators inbox search watches length_limits epochs budget "
+                                "delivery")),
     Suite("healthy", "findings while Celery, Spring AMQP and MassTransit's traffic go through a rolling restart",
-          ((*PYTHON, "check.py"),), (*INSTALL_PYTHON, INSTALL_MAVEN, ("../java/compile", "{cache}")),
-          ("requirements.txt", "pom.xml", "Shop.java"), ("python3:python3-venv", *NEEDS_JAVA), patience=600,
-          own_brokers=True),
+          _scripts("recipes check"), (*INSTALL_PYTHON, INSTALL_MAVEN, ("../java/compile", "{cache}")),
+          ("requirements.txt", "pom.xml", "Shop.java", "Accounts.java"), ("python3:python3-venv", *NEEDS_JAVA),
+          patience=600, own_brokers=True),
     Suite("sameness", "random programs on replicated queues, beside a single node", (("python3", "check.py"),),
           own_brokers=True),
     Suite("plugins", "delayed messages, history, deduplication, events, shovels and federation",

@@ -45,7 +45,7 @@ watched_by() { # watched_by PHASE
       echo broker/{access/login,bridge,model/auth,topology/definitions} mgmt-ui/{rabbitmq/prometheus,features/moving} \
         conformance/{plugins,artemis,logins,rabbitmq,moving,rabbitmqadmin,ansible,prometheus,programs}
       ;;
-    healthy) echo broker/model/stats mgmt-ui/{features/findings,views/stats} conformance/healthy ;;
+    healthy) echo broker/{model/stats,queue/dispatch} mgmt-ui/{features/findings,views/stats} conformance/healthy ;;
     sameness) echo broker/queue conformance/sameness ;;
     dashboard)
       echo mgmt-ui/web/{src,test,tools,index.html,package-lock.json,vite.config.ts} \

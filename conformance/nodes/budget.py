@@ -14,21 +14,14 @@ from conformance.broker import Broker
 from conformance.checks import check, expect, run_all
 from conformance.mqtt.packets import Kind
 from conformance.mqtt.stage import Place
-from conformance.nodes.scene import EVERY_NODE, await_view, cluster, halted, run, until
+from conformance.nodes.scene import EVERY_NODE, await_view, cluster, run, until
+from conformance.nodes.small_nodes import QUORUM, SMALL, await_room, channel_of
 from conformance.nodes.vhosts import across_nodes
 from conformance.streams import stage as streams
 
-SMALL = "vm_memory_high_watermark.absolute = 128MiB"
-QUORUM = {"x-queue-type": "quorum"}
 RETRIES = QUORUM | {"x-delayed-retry-type": "all", "x-delayed-retry-min": 4000}
 TO_DEAD = {"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "dead"}
 MANY = 2000  # Their bodies exceed the memory limit.
-
-
-def channel_of(node, vhost="/"):
-    parameters = pika.URLParameters(node.uri)
-    parameters.virtual_host = vhost
-    return pika.BlockingConnection(parameters).channel()
 
 
 def body_of(number):
@@ -51,12 +44,6 @@ def take(channel, queue, count):
         method, _, body = channel.basic_get(queue)
         assert body == body_of(number), f"message {number} of {queue}"
     return method.delivery_tag
-
-
-def await_room(*nodes):
-    for node in nodes:
-        pages = pathlib.Path(f"/proc/{node.pid}/statm")
-        until("free memory", lambda pages=pages: int(pages.read_text().split()[1]) * 4096 < 110 << 20)
 
 
 def hold_return_and_reject(nodes, arguments):

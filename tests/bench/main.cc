@@ -102,6 +102,9 @@ void add_load(CLI::App& mode, LoadOptions& load) {
   mode.add_flag("--auto-ack", load.auto_ack, "Consumers do not acknowledge");
   mode.add_option("--exchange", load.exchange, "default, direct, fanout or topic")
       ->transform(CLI::CheckedTransformer(kExchangeKinds).description(""));
+  mode.add_option("--key-digits", load.key_digits, "The random digits in a topic's routing key")
+      ->capture_default_str()
+      ->check(CLI::Range(2, 9));
   mode.add_option("--fanout", load.fanout, "Every publish goes to this many queues");
   mode.add_option("--rate", load.rate, "Publishes per second in total, 0: as fast as possible")
       ->capture_default_str();

@@ -39,7 +39,8 @@ struct LoadOptions {
   std::size_t body_size = 16;
   bool persistent = false;
   bool durable = false;
-  std::string queue_type;                      // x-queue-type, empty for none
+  std::string queue_type;  // x-queue-type, empty for none
+  std::size_t key_digits = 5;
   std::vector<std::string> queue_arguments;    // KEY=VALUE, beside it; numbers are numbers
   std::vector<std::string> consume_arguments;  // the same, of basic.consume
   int priorities = 0;                          // see PublishForm

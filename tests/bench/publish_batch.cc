@@ -113,7 +113,9 @@ PublishBatch::PublishBatch(const PublishForm& form, std::size_t bytes) : protoco
 }
 
 PublishBatch::Places PublishBatch::places_in(std::string_view message) {
-  Places places{.key_number = message.find(kKeyNumber)};
+  Places places{.key_number = message.find(std::string{'.', kKeyDigit, kKeyDigit})};
+  if (places.key_number != std::string_view::npos)
+    places.key_end = message.find_first_not_of(kKeyDigit, ++places.key_number);
   std::size_t at = 0;
   for (std::size_t& id : places.ids) {
     id = message.find(kId, at);
@@ -140,8 +142,8 @@ void PublishBatch::renew(char* message, const Places& places, std::uint64_t seri
                       time * (protocol_ == Protocol::kAmqp10 ? 1000 : 1));
   }
   if (places.key_number == std::string_view::npos) return;
-  for (std::size_t at = 0; at != kKeyNumber.size(); ++at, number /= 10)
-    message[places.key_number + at] = static_cast<char>('0' + number % 10);
+  for (std::size_t at = places.key_number; at != places.key_end; ++at, number /= 10)
+    message[at] = static_cast<char>('0' + number % 10);
 }
 
 std::string_view PublishBatch::renewed(std::size_t first, std::size_t count, std::uint64_t serial,

@@ -13,8 +13,8 @@
 
 namespace bench {
 
-// Application traffic replaces this ending of a routing key with a new number in each message.
-inline constexpr std::string_view kKeyNumber = "#####";
+// Application traffic replaces these at the end of a routing key with a new number in each message.
+inline constexpr char kKeyDigit = '#';
 
 struct PublishForm {
   std::string exchange;
@@ -56,6 +56,7 @@ class PublishBatch {
     std::array<std::size_t, 6> ids{};
     std::size_t timestamp = 0;
     std::size_t key_number = std::string_view::npos;
+    std::size_t key_end = 0;
   };
 
   static Places places_in(std::string_view message);

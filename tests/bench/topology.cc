@@ -45,7 +45,8 @@ std::pair<std::string, std::string> key_and_pattern(const LoadOptions& load,
   const std::string key = fmt::format("bench.{}.key", name);
   if (load.exchange != ExchangeKind::kTopic) return {key, key};
   if (!load.as_applications) return {key, fmt::format("bench.{}.#", name == "all" ? "*" : name)};
-  return {fmt::format("q{}.created.{}", name, kKeyNumber), fmt::format("q{}.*.#", name)};
+  return {fmt::format("q{}.created.{}", name, std::string(load.key_digits, kKeyDigit)),
+          fmt::format("q{}.*.#", name)};
 }
 
 // Deletes go out in batches, so that 100,000 queues do not cost as many round trips.

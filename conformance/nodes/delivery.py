@@ -1,0 +1,117 @@
+"""Groups and delivery times hold for messages on disk, across restarts and changes of leader."""
+
+import pathlib
+import sys
+import time
+
+import pika
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
+
+from conformance.broker import Broker
+from conformance.checks import check, expect, run_all
+from conformance.nodes.scene import EVERY_NODE, await_view, cluster, coneyctl, refusal, run, until, without
+from conformance.nodes.small_nodes import QUORUM, SMALL, await_room, channel_of
+
+GROUPS = {"x-group-by": "header:account"}
+BLOCKED = [f"a{number}" for number in range(3000)]  # Their bodies exceed the memory limit.
+
+
+def publish(channel, queue, names, **headers):
+    for name in names:
+        properties = pika.BasicProperties(delivery_mode=2, headers={"account": name[0], **headers})
+        channel.basic_publish("", queue, name.ljust(50_000), properties)
+
+
+def fill(node, queue, arguments, **headers):
+    channel = channel_of(node)
+    channel.queue_declare(queue, durable=True, arguments=arguments)
+    publish(channel, queue, BLOCKED, **headers)
+    channel.confirm_delivery()
+    publish(channel, queue, ["b0", "b1"])
+    return channel
+
+
+def take_all(channel, queue, acks=False):
+    """A name ends with "!" if the message is flagged as redelivered."""
+    names = []
+    while (got := channel.basic_get(queue))[0]:
+        names.append(got[2].decode().strip() + "!" * got[0].redelivered)
+        if acks:
+            channel.basic_ack(got[0].delivery_tag)
+    return names
+
+
+def await_counts(node, queue, **counts):
+    wanted = {f"messages_{name}": count for name, count in counts.items()}
+    until(f"{wanted} in {queue}", lambda: wanted.items() <= node.get(f"/queues/%2F/{queue}").items(), 0.2)
+
+
+@check("a restart flags the messages that were delivered, and not those that were passed over")
+def restart():
+    with Broker(settings=[SMALL]) as broker:
+        channel = fill(broker, "q", GROUPS)
+        expect(take_all(channel, "q"), ["a0", "b0"])
+        await_room(broker)
+        await_counts(broker, "q", ready=3000, unacknowledged=2)
+        groups = broker.get("/queues/%2F/q")["delivery"]["groups"]
+        expect([(each["key"], each["messages"], each["in_flight"]) for each in groups], [("a", 2999, 1), ("b", 1, 1)])
+        broker.crash()
+        broker.restart()
+        names = take_all(channel_of(broker), "q", acks=True)
+        expect(sorted(names, key=lambda name: name[0]), ["a0!", *BLOCKED[1:], "b0!", "b1"])
+
+
+@check("held groups stay closed under a new leader, and open when the policy goes")
+def failover():
+    await_view(EVERY_NODE)
+    fill(cluster.nodes[0], "held", QUORUM).connection.close()
+    coneyctl("set_operator_policy", "groups", "^held$", '{"group-by": "header:account"}')
+    channel = channel_of(cluster.nodes[1])
+    expect(take_all(channel, "held"), ["a0", "b0"])
+    with without(0):
+        expect(take_all(channel, "held"), [])
+        channel.basic_ack(2)
+        expect(take_all(channel, "held"), ["b1"])
+        await_room(*cluster.nodes[1:])
+        coneyctl("clear_operator_policy", "groups", number=1)
+        expect(take_all(channel, "held", acks=True), BLOCKED[1:])
+
+
+@check("messages with a delivery time are counted, browsed and purged, also after the lead has moved twice")
+def waiting():
+    await_view(EVERY_NODE)
+    node = cluster.nodes[0]
+    channel = fill(node, "later", QUORUM, **{"x-opt-delivery-time": int(time.time() + 7200) * 1000})
+    expect(take_all(channel, "later"), ["b0", "b1"])
+    for leader in 1, 0:
+        coneyctl("transfer_leadership", "later", cluster.name_of(leader))
+        expect(take_all(channel, "later"), [])
+        await_counts(node, "later", ready=0, delayed=3000, unacknowledged=2)
+    expect([each["messages"] for each in node.get("/queues/%2F/later")["delivery"]["due"]], [0, 0, 3000, 0, 0])
+    shown = node.get("/coney/queues/%2F/later/browse?limit=20")["messages"]
+    expect([(each["payload"].strip(), each["state"]) for each in shown], [(name, "delayed") for name in BLOCKED[:20]])
+    expect(channel.queue_purge("later").method.message_count, 3000)
+    channel.basic_nack(0, multiple=True)
+    expect(take_all(channel, "later", acks=True), ["b0!", "b1!"])
+
+
+@check("a policy for retries reaches classic queues only if it says so, and senseless rules are refused")
+def settings():
+    retries = '"delayed-retry-type": "all", "delayed-retry-min": 100'
+    with Broker() as broker:
+        channel_of(broker).queue_declare("q", durable=True)
+        for target, more, policy in (("queues", "", None), ("classic_queues", "", "p"),
+                                     ("queues", ', "delayed-retry-multiplier": 1.5', "p")):
+            broker.ctl("set_policy", "--apply-to", target, "p", "q", "{" + retries + more + "}")
+            expect(broker.get("/queues/%2F/q").get("policy"), policy)
+        assert "group-by is required" in broker.run("set_policy", "p", "q", '{"group-max-unacked": 2}').stderr
+        for wrong in {"x-delivery-rate": 20}, GROUPS | {"x-group-max-unacked": 0}, GROUPS | {"x-queue-type": "stream"}:
+            declare = channel_of(broker).queue_declare
+            expect(refusal(lambda declare=declare, wrong=wrong: declare("r", durable=True, arguments=wrong))[0], 406)
+
+
+if __name__ == "__main__":
+    for each in cluster.nodes:
+        each.configure(SMALL)
+    sys.exit(run(run_all))
