@@ -498,7 +498,7 @@ bool QueueCore::is_overtaken(QueuePosition first, std::uint64_t count) {
 // After messages have become ready that were not. A quorum queue gives its consumers what they can
 // take before it finds out that there is too much.
 void QueueCore::serve_again() {
-  if (!quorum_) shorten();
+  if (!quorum_) shorten_after_return();
   expire();
   dispatch();
   if (quorum_) shorten();

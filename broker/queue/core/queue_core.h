@@ -300,6 +300,7 @@ class QueueCore final : private LaneOwner {
   std::uint64_t beyond_credit(std::uint64_t count) const;
   bool drop_paged();
   void shorten();
+  void shorten_after_return();
   void drop_what_may_not_stay();
   void stop_or_go_on();
   void serve_again();

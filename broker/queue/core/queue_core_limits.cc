@@ -225,6 +225,18 @@ void QueueCore::shorten() {
   follow_rules();
 }
 
+// A returned message that the budget has evicted is dropped without its content. Otherwise a
+// consumer would get it as soon as it has been read.
+void QueueCore::shorten_after_return() {
+  for (shorten(); limit_.drops_head() && !idle_ && !is_measuring(); shorten()) {
+    MessageLane* const lane = lanes_.next_returned();
+    const bool is_head = lane && (choice_.sorter() || lane->ready_count() == ready_count());
+    if (!is_head || !limit_.is_exceeded_by(length(), ready_bytes()) ||
+        !let_die({lane, lane->peek()}, DeathReason::kMaxLength))
+      return;
+  }
+}
+
 // The sorter is about to correct the sizes of shelved messages, which may be too high.
 bool QueueCore::is_measuring() {
   if (!settings_->max_length_bytes || !choice_.sorter() || !choice_.sorter()->is_behind())
