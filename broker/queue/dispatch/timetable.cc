@@ -8,7 +8,10 @@
 namespace coney {
 
 void Timetable::add(QueuePosition position, std::uint64_t time) {
-  if (waiting_.insert(position)) push({time, position});
+  if (!waiting_.insert(position)) return;
+  by_level_.resize(std::max<std::size_t>(by_level_.size(), level_of(position) + 1U));
+  ++by_level_[level_of(position)];
+  push({time, position});
 }
 
 void Timetable::push(Due due) {
@@ -47,6 +50,7 @@ void Timetable::pop() {
 
 bool Timetable::remove(QueuePosition position) {
   if (!waiting_.erase(position)) return false;
+  --by_level_[level_of(position)];
   if (entries_ > 2 * (size() + kRunLength)) drop_removed();
   return true;
 }
@@ -70,7 +74,7 @@ std::optional<QueuePosition> Timetable::take_due(std::uint64_t now) {
     return std::nullopt;
   const QueuePosition position = first().position;
   pop();
-  waiting_.erase(position);
+  remove(position);
   return position;
 }
 

@@ -16,6 +16,9 @@ namespace coney {
 class Timetable {
  public:
   std::uint64_t size() const { return waiting_.size(); }
+  std::uint64_t size_at(QueueLevel level) const {
+    return level < by_level_.size() ? by_level_[level] : 0;
+  }
   std::uint64_t memory() const { return waiting_.memory() + entries_ * kUsualBytes; }
   bool contains(QueuePosition position) const { return waiting_.contains(position); }
   // REQUIRES: a position that is added again has the same time.
@@ -55,6 +58,7 @@ class Timetable {
   void drop_removed();
 
   PositionBits waiting_;
+  std::vector<std::uint64_t> by_level_;
   // Both are heaps with the earliest in front, and still have some entries of removed messages.
   std::vector<Due> recent_;
   std::vector<Run> runs_;

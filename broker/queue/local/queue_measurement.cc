@@ -102,9 +102,11 @@ void measure_rules(MessageQueue& queue, QueueGauges& gauges) {
 
 void measure_quorum(MessageQueue& queue, QueueGauges& gauges) {
   QueueCore& core = queue.core();
-  core.lanes().for_each([&gauges](QueueLevel level, const MessageLane& lane) {
+  MessageSorter* const sorter = core.choice().sorter();
+  core.lanes().for_each([&](QueueLevel level, const MessageLane& lane) {
     gauges.messages_ready_returned += lane.ready_count() - lane.fresh_count();
-    if (const std::uint64_t count = lane.fresh_count() + lane.parked_count())
+    const std::uint64_t waiting = sorter ? sorter->order().timetable().size_at(level) : 0;
+    if (const std::uint64_t count = lane.fresh_count() + lane.parked_count() - waiting)
       gauges.messages_by_priority.push_back({level, count});
   });
   gauges.messages_persistent += gauges.messages_dlx;
