@@ -14,7 +14,7 @@ from conformance.broker import Broker
 from conformance.checks import check, expect, run_all
 from conformance.mqtt.packets import Kind
 from conformance.mqtt.stage import Place
-from conformance.nodes.scene import EVERY_NODE, await_view, cluster, run, until
+from conformance.nodes.scene import EVERY_NODE, await_view, cluster, halted, run, until
 from conformance.nodes.small_nodes import QUORUM, SMALL, await_room, channel_of
 from conformance.nodes.vhosts import across_nodes
 from conformance.streams import stage as streams

@@ -467,6 +467,17 @@ def replace_first_node(program):
             publish_burst(1, publishers)
 
 
+def try_delivery_rules() -> None:
+    """A new node refuses them while another node is too old for them."""
+    upgraded = [node for node in cluster.nodes if node.program == binary()]
+    words = ("set_operator_policy", "rules", "^none$", '{"delivery-rate": "20/s"}')
+    if len(upgraded) == SIZE:
+        until("the policy", lambda: upgraded[0].run(*words).returncode == 0)
+        upgraded[0].ctl("clear_operator_policy", "rules")
+    elif upgraded:
+        assert "are upgraded" in upgraded[0].run(*words).stderr
+
+
 def step(number, program, name):
     if number == 0:
         replace_first_node(program)
@@ -483,6 +494,8 @@ def step(number, program, name):
     elif program == binary():
         until("the cluster version to rise", lambda: try_new_type(0))
     try_mqtt()
+    if program == binary():
+        try_delivery_rules()
     try_protocol("AMQP 1.0", amqp10_answer)
     try_protocol("the stream protocol", stream_answer)
     look()

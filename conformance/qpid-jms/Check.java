@@ -3,6 +3,7 @@ import jakarta.jms.JMSException;
 import jakarta.jms.MapMessage;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
+import jakarta.jms.MessageProducer;
 import jakarta.jms.Queue;
 import jakarta.jms.QueueBrowser;
 import jakarta.jms.Session;
@@ -38,6 +39,7 @@ final class Check {
     check("a selector on a stream is its filter", Check::selectorOnStream);
     check("a temporary topic reaches each of its subscribers", Check::temporaryTopic);
     check("receive with a timeout gets what there is, and then returns", Check::timeout);
+    check("a quorum queue holds a message for its delivery delay", Check::deliveryDelay);
     check("a queue browser removes nothing", Check::browser);
     check("a selector on a classic queue is refused", Check::selectorOnQueue);
     check("a transacted session is refused with the reason", Check::transaction);
@@ -71,6 +73,19 @@ final class Check {
     Queue queue = scene.queue("classic");
     scene.send(queue, "Hello");
     Scene.expectTexts(scene.session().createConsumer(queue), "Hello");
+  }
+
+  private static void deliveryDelay(Scene scene) throws Exception {
+    Queue queue = scene.queue("quorum");
+    Session session = scene.session();
+    MessageProducer producer = session.createProducer(queue);
+    for (long delay : new long[] {3_600_000, 500}) {
+      producer.setDeliveryDelay(delay);
+      producer.send(session.createTextMessage("after " + delay));
+    }
+    Message got = Scene.take(session.createConsumer(queue));
+    Tap.expect(List.of(got.getBody(String.class), System.currentTimeMillis() >= got.getJMSDeliveryTime()),
+        List.of("after 500", true));
   }
 
   private static void workQueue(Scene scene) throws Exception {

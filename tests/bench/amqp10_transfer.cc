@@ -15,10 +15,10 @@ namespace {
 constexpr std::size_t kDeliveryIdAt = amqp10::kFrameHeaderSize + 3 + 3 + 1 + 1;
 constexpr std::size_t kDeliveryTagAt = kDeliveryIdAt + 4 + 2;
 
-// kKeyNumber stays as it is, because digits take its place.
+// Each kKeyDigit stays as it is, because a digit takes its place.
 std::string address_of(const std::string& exchange, std::string_view key) {
   if (exchange.empty()) return amqp10::queue_address(key);
-  const std::string_view number = key.ends_with(kKeyNumber) ? kKeyNumber : "";
+  const std::string_view number = key.substr(key.find_last_not_of(kKeyDigit) + 1);
   key.remove_suffix(number.size());
   return fmt::format("/exchanges/{}/{}{}", amqp10::percent_encode(exchange),
                      amqp10::percent_encode(key), number);
@@ -62,7 +62,7 @@ void write_application_properties(amqp10::Writer& to, std::string_view headers) 
 
 std::optional<std::string> common_address(const PublishForm& form) {
   const std::string& key = form.routing_keys.front();
-  if (form.routing_keys.size() != 1 || key.ends_with(kKeyNumber)) return std::nullopt;
+  if (form.routing_keys.size() != 1 || key.ends_with(kKeyDigit)) return std::nullopt;
   return address_of(form.exchange, key);
 }
 

@@ -95,7 +95,7 @@ TEST(PublishBatch, MixesPrioritiesAndExpirations) {
 }
 
 TEST(PublishBatch, ApplicationTrafficGetsNewIdsAndKeysEachTimeItIsSent) {
-  PublishForm form{"x", {"q.created." + std::string(kKeyNumber)}, 300};
+  PublishForm form{"x", {"q.created." + std::string(5, kKeyDigit)}, 300};
   form.as_applications = true;
   form.largest_body_size = 900;
   const PublishBatch batch(form, 10'000);

@@ -108,6 +108,32 @@ TEST_F(QueueFindings, AnAlarmNamesOnlyTheBlockedPublishers) {
   EXPECT_THAT(first("reason"), HasSubstr("1 publisher is blocked: shop."));
 }
 
+TEST_F(QueueFindings, ABacklogBehindTheQueuesOwnRateIsNoFinding) {
+  QueueUpdate& queue = declare("q", R"("x-delivery-rate":"2/h")");
+  hold(queue, connect(), 0, 10);
+  queue.gauges.oldest_ready_at = time_;
+  queue.gauges.delivery.emplace_back().holds_back = true;
+  EXPECT_EQ(after(900, [&] { queue.gauges.messages_ready += 100; }), "");
+  queue.gauges.delivery[0].is_full = true;
+  EXPECT_EQ(after(5), "delivery_index_full q");
+}
+
+TEST_F(QueueFindings, AGroupIsStuckAlthoughOtherGroupsMove) {
+  QueueUpdate& queue = declare("q", R"("x-group-by":"routing-key")");
+  hold(queue, connect(), 1, 10);
+  DeliveryReport& report = queue.gauges.delivery.emplace_back();
+  report.holds_back = true;
+  GroupReport& group = report.notable_groups.emplace_back();
+  group.messages = queue.gauges.messages_ready = 7;
+  group.blocked_at = time_;
+  const auto work = [&queue] { queue.counters.deliveries.ack += 5; };
+  EXPECT_EQ(after(30, work), "");
+  EXPECT_EQ(after(30, work), "group_stuck q");
+  EXPECT_THAT(first("reason"), HasSubstr("7 messages are waiting"));
+  group.awaits_retry = true;
+  EXPECT_EQ(after(30, work), "");
+}
+
 TEST_F(QueueFindings, ConsumersGetTimeToConnectToABacklog) {
   QueueUpdate& queue = declare("q");
   queue.gauges.messages_ready = 5000;
