@@ -66,9 +66,14 @@ using Numbered = std::map<std::string, T, ByPosition>;
 
 // What the keys of one TLS listener say.
 struct TlsDraft {
+  struct CrlSource {
+    std::string kind, path;
+    std::chrono::milliseconds timeout{5000};
+  };
   TlsConfig config;
   Numbered<std::string> versions;
   Numbered<std::string> ciphers;
+  Numbered<CrlSource> crl_sources{};
 };
 
 // What the keys of one HTTP listener say.
@@ -125,6 +130,8 @@ struct ConfigDraft {
   ResourceLimit memory_high_watermark;
   ResourceLimit disk_free_limit;
   std::string log_dir;
+  std::string log_rotation_date, password_hashing;
+  TlsDraft syslog_tls{.config = {.verify = TlsConfig::Verify::kPeer}};
   // The HTTP API: `management.tcp`, `.ssl`, and `.listener`, which is either of them.
   WebDraft management_tcp, management_ssl, management_listener;
   TlsDraft management_tls, management_listener_tls;

@@ -37,7 +37,6 @@ constexpr std::string_view kKnown[] = {
     "ssl_options",
     "ssl_options.bypass_pem_cache",
     "ssl_options.client_renegotiation",
-    "ssl_options.crl_sources.**",
     "ssl_options.dh",
     "ssl_options.dhfile",
     "ssl_options.honor_cipher_order",

@@ -62,7 +62,7 @@ std::span<const KnownPlugin> known_plugins() {
       {"rabbitmq_stream_management", kOpensListeners, {"rabbitmq_management", "rabbitmq_stream"}},
       {"rabbitmq_top", kOnlyObserves, {"rabbitmq_management"}},
       {"rabbitmq_tracing", kOnlyObserves, {"rabbitmq_management"}},
-      {"rabbitmq_trust_store", kMissing},
+      {"rabbitmq_trust_store", kBuiltIn},
       {"rabbitmq_web_dispatch", kBuiltIn},
       {"rabbitmq_web_mqtt", kOpensListeners, {"rabbitmq_mqtt"}},
       {"rabbitmq_web_mqtt_examples", kMissing, {"rabbitmq_web_dispatch", "rabbitmq_web_mqtt"}},

@@ -5,6 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "broker/base/transport/tls_options.h"
+
 namespace coney {
 
 // `ssl_options.*`, files in PEM.
@@ -20,6 +22,8 @@ struct TlsConfig {
   int depth = 10;                                              // length of the chain under a CA
   std::vector<std::string> versions = {"tlsv1.3", "tlsv1.2"};  // tlsv1, tlsv1.1, tlsv1.2, tlsv1.3
   std::vector<std::string> ciphers;                            // OpenSSL names; empty: its defaults
+
+  PeerRules peers{};
 
   bool operator==(const TlsConfig&) const = default;
 };

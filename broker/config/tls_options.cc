@@ -11,7 +11,8 @@ TlsOptions tls_options(const TlsConfig& config) {
           .fail_if_no_peer_certificate = config.fail_if_no_peer_certificate,
           .depth = config.depth,
           .versions = config.versions,
-          .ciphers = config.ciphers};
+          .ciphers = config.ciphers,
+          .peers = config.peers};
 }
 
 }  // namespace coney

@@ -25,6 +25,12 @@ ClientListeners::Failure unless_dispensable(const PlannedListener& plan,
   return std::nullopt;
 }
 
+void log_warnings(const TlsCredentials& credentials) {
+  const auto context = credentials.current();
+  for (const std::string& warning : context->warnings())
+    log::warning(log::Category::kConnection, "{}", warning);
+}
+
 }  // namespace
 
 struct ClientListeners::Port {
@@ -58,6 +64,7 @@ ClientListeners::Failure ClientListeners::load_credentials() {
         continue;
       }
       credentials = std::move(*opened);
+      log_warnings(*credentials);
     }
     ports_.push_back({std::move(plan), credentials});
   }
@@ -75,6 +82,7 @@ void ClientListeners::reload_credentials() {
     const TlsReloadResult result = port.credentials->reload_if_changed();
     if (result.outcome == TlsReload::kReloaded) {
       log::info(log::Category::kConnection, "TLS certificates reloaded");
+      log_warnings(*port.credentials);
     } else if (result.outcome == TlsReload::kFailed) {
       log::error(log::Category::kConnection,
                  "cannot reload the TLS certificates; the previous certificates remain in use: {}",

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "broker/base/transport/openssl_error.h"
+#include "broker/base/transport/peer_verifier.h"
 #include "broker/base/transport/tls_ciphers.h"
 
 namespace coney {
@@ -30,7 +31,8 @@ SetupResult<void> check(const TlsOptions& options) {
   if (options.fail_if_no_peer_certificate && !options.verify_peer) {
     return SetupError{"fail_if_no_peer_cert needs verify_peer"};
   }
-  if (options.verify_peer && options.ca_certificate_file.empty()) {
+  if (options.verify_peer && options.ca_certificate_file.empty() &&
+      options.peers.trust_directory.empty()) {
     return SetupError{"verify_peer needs a file of CA certificates"};
   }
   return {};
@@ -101,7 +103,10 @@ SetupResult<std::shared_ptr<const TlsContext>> TlsContext::load(const TlsOptions
   for (auto step : {set_versions_and_ciphers, use_own_certificate, use_authorities}) {
     if (auto done = step(context.get(), options); !done) return done.error();
   }
-  return std::shared_ptr<const TlsContext>(new TlsContext(std::move(context)));
+  auto warnings = use_peer_rules(context.get(), options.peers);
+  if (!warnings) return warnings.error();
+  return std::shared_ptr<const TlsContext>(
+      new TlsContext(std::move(context), std::move(*warnings)));
 }
 
 SetupResult<std::shared_ptr<const TlsContext>> TlsContext::load_for_client(

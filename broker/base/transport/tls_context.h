@@ -23,6 +23,8 @@ class TlsContext {
   static SetupResult<std::shared_ptr<const TlsContext>> load_for_client(const TlsOptions& options);
 
   ssl_ctx_st* native() const { return context_.get(); }
+  // About files that have been left out.
+  const std::vector<std::string>& warnings() const { return warnings_; }
   // When the server's own certificate expires.
   std::chrono::system_clock::time_point certificate_expiry() const;
 
@@ -32,9 +34,11 @@ class TlsContext {
   };
   using Handle = std::unique_ptr<ssl_ctx_st, Free>;
 
-  explicit TlsContext(Handle context) : context_(std::move(context)) {}
+  explicit TlsContext(Handle context, std::vector<std::string> warnings = {})
+      : context_(std::move(context)), warnings_(std::move(warnings)) {}
 
   Handle context_;
+  std::vector<std::string> warnings_;
 };
 
 }  // namespace coney

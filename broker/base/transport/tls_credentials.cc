@@ -2,10 +2,13 @@
 
 #include <sys/stat.h>
 
+#include "broker/base/transport/der_files.h"
+
 namespace coney {
 
 SetupResult<std::unique_ptr<TlsCredentials>> TlsCredentials::open(TlsOptions options) {
-  FileStates files = states_of(options);  // before loading: a change meanwhile is seen next time
+  // before loading: a change meanwhile is seen next time
+  FileStates files{states_of(options), states_in(options.peers.trust_directory)};
   SetupResult<std::shared_ptr<const TlsContext>> context = TlsContext::load(options);
   if (!context) return context.error();
   return std::unique_ptr<TlsCredentials>(
@@ -18,7 +21,13 @@ std::shared_ptr<const TlsContext> TlsCredentials::current() const {
 }
 
 TlsReloadResult TlsCredentials::reload_if_changed() {
-  FileStates files = states_of(options_);
+  FileStates files{states_of(options_), files_.trusted};
+  const PeerRules& peers = options_.peers;
+  if (const auto now = std::chrono::steady_clock::now();
+      peers.trust_interval.count() != 0 && now >= trusted_at_ + peers.trust_interval) {
+    files.trusted = states_in(peers.trust_directory);
+    trusted_at_ = now;
+  }
   if (files == files_) return {};
   files_ = files;
   SetupResult<std::shared_ptr<const TlsContext>> context = TlsContext::load(options_);
@@ -40,9 +49,22 @@ TlsCredentials::FileState TlsCredentials::state_of(const std::string& file) {
           status.st_ctim.tv_nsec};
 }
 
-TlsCredentials::FileStates TlsCredentials::states_of(const TlsOptions& options) {
-  return {state_of(options.certificate_file), state_of(options.key_file),
-          state_of(options.ca_certificate_file)};
+std::vector<TlsCredentials::FileState> TlsCredentials::states_in(const std::string& directory) {
+  if (directory.empty()) return {};
+  std::vector<FileState> states{state_of(directory)};
+  if (const auto files = files_in(directory)) {
+    for (const std::string& file : *files) states.push_back(state_of(file));
+  }
+  return states;
+}
+
+std::vector<TlsCredentials::FileState> TlsCredentials::states_of(const TlsOptions& options) {
+  std::vector<FileState> states{state_of(options.certificate_file), state_of(options.key_file),
+                                state_of(options.ca_certificate_file)};
+  for (const std::string& directory : options.peers.crl_directories) {
+    for (const FileState& state : states_in(directory)) states.push_back(state);
+  }
+  return states;
 }
 
 }  // namespace coney

@@ -33,19 +33,24 @@ class TlsCredentials {
   TlsReloadResult reload_if_changed();
 
  private:
-  // What stat() says of the certificate, the key and the CA file: device, inode, size, mtime,
-  // ctime.
+  // What stat() says of a file: device, inode, size, mtime, ctime.
   using FileState = std::array<std::int64_t, 7>;
-  using FileStates = std::array<FileState, 3>;
+  struct FileStates {
+    std::vector<FileState> others, trusted;
+    bool operator==(const FileStates&) const = default;
+  };
 
   TlsCredentials(TlsOptions options, FileStates files, std::shared_ptr<const TlsContext> context)
-      : options_(std::move(options)), files_(files), current_(std::move(context)) {}
+      : options_(std::move(options)), files_(std::move(files)), current_(std::move(context)) {}
 
   static FileState state_of(const std::string& file);
-  static FileStates states_of(const TlsOptions& options);
+  static std::vector<FileState> states_in(const std::string& directory);
+  // Leaves out the trust store, which may be large.
+  static std::vector<FileState> states_of(const TlsOptions& options);
 
   const TlsOptions options_;
   FileStates files_;  // as they were before the last try to load them
+  std::chrono::steady_clock::time_point trusted_at_ = std::chrono::steady_clock::now();
   mutable std::mutex mutex_;
   std::shared_ptr<const TlsContext> current_;  // guarded by mutex_
 };

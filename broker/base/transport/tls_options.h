@@ -1,10 +1,28 @@
 #pragma once
 // What a TLS listener is made from: `ssl_options.*` of rabbitmq.conf. All files are PEM.
 
+#include <chrono>
+#include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
 namespace coney {
+
+// What decides about a client's certificate, beside the authorities.
+struct PeerRules {
+  // kBestEffort checks the chain, and accepts a certificate whose list is missing or invalid.
+  enum class Revocation : std::uint8_t { kNone, kChain, kPeer, kBestEffort };
+
+  Revocation revocation = Revocation::kNone;
+  std::vector<std::string> crl_directories;
+  // If it is set, lists are also downloaded from the distribution points of the certificates.
+  std::optional<std::chrono::milliseconds> crl_download_timeout;
+  std::string trust_directory;              // Its certificates need no authority.
+  std::chrono::seconds trust_interval{30};  // Between two looks at it; 0 is never.
+
+  bool operator==(const PeerRules&) const = default;
+};
 
 struct TlsOptions {
   // Trusted for client certificates; also completes our own chain when certificate_file holds the
@@ -23,6 +41,9 @@ struct TlsOptions {
   // Best first, OpenSSL's or IANA's names; empty: OpenSSL's defaults. A version for which the list
   // has no suite is switched off.
   std::vector<std::string> ciphers;
+  PeerRules peers{};
+
+  bool operator==(const TlsOptions&) const = default;
 };
 
 }  // namespace coney

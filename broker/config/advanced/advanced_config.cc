@@ -115,6 +115,9 @@ class Translator {
     // RabbitMQ would let nobody in, while the defaults would.
     if ((key == "auth_backends" || key == "auth_mechanisms") && term == erlang::list({}))
       return cannot_honour(key, term);
+    if (key.ends_with(".crl_cache")) return add_crl_cache(key, term);
+    if (key == "trust_store.refresh_interval" && is_property(term))
+      return add_value(key, term.elements[1]);  // {seconds, N}
     if (key.ends_with(".ciphers")) return add_ciphers(key, term);
     if (key.ends_with("listeners.tcp") || key.ends_with("listeners.ssl"))
       return add_listeners(key, term);
@@ -232,6 +235,21 @@ class Translator {
       const auto name = cipher_suite_name(suite);
       name ? set(numbered, *name, suite) : cannot_honour(numbered, suite);
     });
+  }
+
+  // A cache is {Module, {internal, Sources}}, and a source {dir, Path} or {http, Timeout}.
+  void add_crl_cache(const std::string& key, const Term& cache) {
+    if (!is_property(cache) || !is_tuple(cache.elements[1], 2) ||
+        !cache.elements[0].text.starts_with("ssl_crl_"))
+      return cannot_honour(key, cache);
+    const std::string sources = key.substr(0, key.rfind('.')) + ".crl_sources";
+    replace_list(sources, cache.elements[1].elements[1],
+                 [this](const std::string& numbered, const Term& source) {
+                   if (!is_property(source)) return cannot_honour(numbered, source);
+                   add_value(numbered, source.elements[0]);
+                   add_value(numbered + (source.elements[0].text == "dir" ? ".path" : ".timeout"),
+                             source.elements[1]);
+                 });
   }
 
   // A backend is a module, or {Authentication, Authorisation}. The latter may be a list.

@@ -132,14 +132,11 @@ std::span<const ConfigKey> access_keys() {
 std::span<const ConfigKey> definition_keys() {
   static const std::vector<ConfigKey> kRows = [] {
     std::vector<ConfigKey> rows(std::begin(kDefinitionKeys), std::end(kDefinitionKeys));
-    add_rows<&Draft::definitions_tls, kTlsOptions>(rows,
-                                                   {.prefix = "definitions.tls.",
-                                                    .section = Section::kDefinitions,
-                                                    .like = "auth_http.ssl_options.",
-                                                    .whose = "the server with the definitions"});
-    // Here the broker is the client.
-    std::erase_if(rows, [](const ConfigKey& row) { return row.key.ends_with("_peer_cert"); });
-    std::ranges::find(rows, "definitions.tls.verify", &ConfigKey::key)->fallback = "verify_peer";
+    add_client_tls_rows<&Draft::definitions_tls>(rows,
+                                                 {.prefix = "definitions.tls.",
+                                                  .section = Section::kDefinitions,
+                                                  .like = "auth_http.ssl_options.",
+                                                  .whose = "the server with the definitions"});
     return rows;
   }();
   return kRows;

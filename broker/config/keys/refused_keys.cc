@@ -13,9 +13,10 @@ using namespace setting;
 constexpr std::string_view kNothing;  // no value is accepted
 
 constexpr std::string_view kOnlyFiles = "certificates and keys are read from PEM files";
-constexpr std::string_view kNoRevocation = "certificate revocation lists are not checked";
+constexpr std::string_view kNoRevocation =
+    "revocation lists are checked only for the certificates of clients";
 constexpr std::string_view kNoTrustStore =
-    "client certificates are verified only against the authorities in ssl_options.cacertfile";
+    "the trust store is read only from trust_store.directory";
 
 constexpr ConfigKey refused(std::string_view key, std::string_view accepted, std::string_view why) {
   return {.key = key,
@@ -28,22 +29,14 @@ constexpr ConfigKey refused(std::string_view key, std::string_view accepted, std
 }
 
 constexpr ConfigKey kRefusedKeys[] = {
-    refused("credential_validator.validation_backend",
-            "rabbit_credential_validator_accept_everything", "every password is accepted"),
     refused("definitions.tls.crl_check", "false", kNoRevocation),
     refused("ssl_options.cert", kNothing, kOnlyFiles),
     refused("ssl_options.cacerts.$name", kNothing, kOnlyFiles),
     refused("ssl_options.key.$type", kNothing, kOnlyFiles),
-    refused("ssl_options.crl_check", "false", kNoRevocation),
     refused("management.listener.ssl_opts.cert", kNothing, kOnlyFiles),
     refused("management.listener.ssl_opts.key.$type", kNothing, kOnlyFiles),
-    refused("management.listener.ssl_opts.crl_check", "false", kNoRevocation),
-    refused("management.ssl.crl_check", "false", kNoRevocation),
-    refused("prometheus.ssl.crl_check", "false", kNoRevocation),
     refused("web_mqtt.ssl.cert", kNothing, kOnlyFiles),
-    refused("web_mqtt.ssl.crl_check", "false", kNoRevocation),
     refused("web_stomp.ssl.cert", kNothing, kOnlyFiles),
-    refused("web_stomp.ssl.crl_check", "false", kNoRevocation),
     refused("auth_ldap.queries.$name", kNothing,
             "the queries are vhost_access, resource_access, topic_access and tags"),
     refused("auth_http.ssl_options.crl_check", "false", kNoRevocation),
@@ -51,9 +44,8 @@ constexpr ConfigKey kRefusedKeys[] = {
     refused("auth_ldap.ssl_options.password", kNothing, "libldap needs a key without a password"),
     refused("auth_oauth2.https.crl_check", "false", kNoRevocation),
     refused("auth_oauth2.oauth_providers.$name.https.crl_check", "false", kNoRevocation),
-    refused("trust_store.directory", kNothing, kNoTrustStore),
     refused("trust_store.url", kNothing, kNoTrustStore),
-    refused("trust_store.providers.$n", kNothing, kNoTrustStore),
+    refused("trust_store.providers.$n", "file|rabbit_trust_store_file_provider", kNoTrustStore),
 };
 
 }  // namespace

@@ -51,6 +51,41 @@ inline constexpr PartOption<TlsDraft> kTlsOptions[] = {
      .help = "Cipher suites to accept, by their OpenSSL names, one per key, in order of "
              "preference. Suites that OpenSSL does not support are ignored with a warning.",
      .set = [](TlsDraft& d, const Name& n, const Value& v) { d.ciphers[n] = v.text; }},
+    {.name = "crl_check",
+     .value = {.type = Type::kChoice, .choices = "false|true|peer|best_effort"},
+     .fallback = "false",
+     .help =
+         "Refuses [revoked client certificates](security.md#revoking-certificates). `peer` leaves "
+         "out their authorities, and `best_effort` accepts a certificate without a valid list.",
+     .set =
+         [](TlsDraft& d, const Name&, const Value& v) {
+           d.config.peers.revocation = static_cast<PeerRules::Revocation>(v.choice);
+         }},
+    {.name = "crl_sources.$n",
+     .value = {.type = Type::kChoice, .choices = "dir|http"},
+     .help = "Where revocation lists come from: a directory, or the URLs in the certificates.",
+     .set = [](TlsDraft& d, const Name& n, const Value& v) { d.crl_sources[n].kind = v.text; }},
+    {.name = "crl_sources.$n.path",
+     .help = "The directory of a source `dir`, with lists in PEM or DER.",
+     .set = [](TlsDraft& d, const Name& n, const Value& v) { d.crl_sources[n].path = v.text; }},
+    {.name = "crl_sources.$n.timeout",
+     .value = {.type = Type::kInteger, .minimum = 1, .maximum = kInt32Max},
+     .fallback = "5000",
+     .help = "Milliseconds that a download of a source `http` may take.",
+     .set = [](TlsDraft& d, const Name& n,
+               const Value& v) { d.crl_sources[n].timeout = milliseconds(v.integer); }},
 };
+
+// The rows for a connection in which the broker is the client, and verifies the server by default.
+template <auto part>
+void add_client_tls_rows(std::vector<ConfigKey>& rows, const RepeatedAt& at) {
+  std::vector<ConfigKey> all;
+  add_rows<part, kTlsOptions>(all, at);
+  for (ConfigKey& row : all) {
+    if (row.key.ends_with(".verify")) row.fallback = "verify_peer";
+    if (!row.key.ends_with("_peer_cert") && row.key.find(".crl_") == row.key.npos)
+      rows.push_back(row);
+  }
+}
 
 }  // namespace coney::setting

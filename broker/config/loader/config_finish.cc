@@ -108,7 +108,28 @@ class Finish {
                        prefix, number, name));
     }
     tls.ciphers = values_of(std::move(draft.ciphers));
+    finish_crl_sources(draft.crl_sources, prefix, tls.peers);
+    if (!tls.peers.trust_directory.empty()) {
+      tls.verify = TlsConfig::Verify::kPeer;
+      tls.fail_if_no_peer_certificate = true;
+    }
     return tls;
+  }
+
+  void finish_crl_sources(const Numbered<TlsDraft::CrlSource>& sources, std::string_view prefix,
+                          PeerRules& peers) {
+    for (const auto& [number, source] : sources) {
+      const std::string key = fmt::format("{}crl_sources.{}", prefix, number);
+      if (peers.revocation == PeerRules::Revocation::kNone) {
+        warn(key, fmt::format("{} has no effect without {}crl_check", key, prefix));
+      } else if (source.kind == "dir" && !source.path.empty()) {
+        peers.crl_directories.push_back(source.path);
+      } else if (source.kind == "http" && source.path.empty()) {
+        peers.crl_download_timeout = source.timeout;
+      } else {
+        fail(key, key + ": expected dir with a path, or http without one");
+      }
+    }
   }
 
   // What a listener with these keys cannot be opened without. `listener`: the keys that ask for it.
@@ -361,6 +382,7 @@ class Finish {
     tls = finish_tls(std::move(draft_.management_listener_tls), kEitherTls);
     if (!own) {
       tls = config_.tls;
+      tls.peers = {};
       tls.verify = TlsConfig::Verify::kNone;
       tls.fail_if_no_peer_certificate = false;
     }

@@ -30,9 +30,9 @@ bool is_absent_file(const std::string& file) {
 void take_plugin_list(PluginList list, const std::string& where, LoadedConfig& loaded) {
   if (!list.fault.empty()) loaded.warnings.push_back({where, list.fault});
   for (const std::string& name : list.names) {
-    if (name == "rabbitmq_trust_store" && !loaded.config.tls_listeners.empty()) {
-      loaded.errors.push_back(
-          {where, "Coney lacks the plugin " + name + ", which decides which TLS clients get in"});
+    if (name == "rabbitmq_trust_store" && !loaded.config.tls_listeners.empty() &&
+        loaded.config.tls.peers.trust_directory.empty()) {
+      loaded.errors.push_back({where, "the plugin " + name + " needs trust_store.directory"});
     } else if (!is_built_in_plugin(name)) {
       loaded.warnings.push_back({where, missing_plugin_warning(name)});
     }

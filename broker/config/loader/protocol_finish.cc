@@ -114,10 +114,9 @@ class ProtocolFinish {
   bool reports_tls_fault(const std::string& listeners, const TlsConfig& tls,
                          std::string_view prefix) {
     std::vector<KeyFault> faults = tls_faults(tls, listeners, prefix);
-    if (loaded_.config.enabled_plugins.contains("rabbitmq_trust_store")) {
-      faults.push_back(
-          {listeners,
-           "Coney lacks the plugin rabbitmq_trust_store, which decides which TLS clients get in"});
+    if (loaded_.config.enabled_plugins.contains("rabbitmq_trust_store") &&
+        loaded_.config.tls.peers.trust_directory.empty()) {
+      faults.push_back({listeners, "the plugin rabbitmq_trust_store needs trust_store.directory"});
     }
     for (const KeyFault& fault : faults) warn_closed(listeners, fault.message);
     return !faults.empty();

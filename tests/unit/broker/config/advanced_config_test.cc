@@ -108,7 +108,7 @@ TEST_F(AdvancedConfig, WhatGuardsAccessAndCannotBeHonouredStopsTheStart) {
        {"{auth_backends, [{rabbit_auth_backend_amqp, rabbit_auth_backend_internal}]}",
         "{auth_backends, [{internal, []}]}", "{auth_backends, []}", "{auth_mechanisms, []}",
         "{load_definitions, [1]}", "{ssl_options, [{verify_fun, {secret, f}}]}",
-        "{ssl_options, [{crl_check, true}]}",
+        "{ssl_options, [{crl_cache, {own_module, {internal, []}}}]}",
         "{ssl_options, [{ciphers, [{secret, aes_256_gcm, aead, sha384}]}]}",
         "{ssl_options, [{verify_fun, fun secret:f/3}]}", "{tcp_listeners, [{\"a.host\", 5672}]}",
         "{loopback_users, secret}", "{default_pass, {encrypted, <<\"secret\">>}}"}) {
@@ -116,7 +116,7 @@ TEST_F(AdvancedConfig, WhatGuardsAccessAndCannotBeHonouredStopsTheStart) {
     ASSERT_THAT(loaded.errors, SizeIs(1)) << terms;
     EXPECT_THAT(loaded.errors[0].message, Not(HasSubstr("secret")));
   }
-  EXPECT_FALSE(load_both(R"([{rabbitmq_trust_store, [{directory, "/x"}]}].)").ok());
+  EXPECT_FALSE(load_both(R"([{rabbitmq_trust_store, [{providers, [own_module]}]}].)").ok());
 }
 
 // RabbitMQ 4.3.6 has encrypted these values.

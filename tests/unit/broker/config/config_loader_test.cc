@@ -306,9 +306,7 @@ TEST(ConfigLoader, WhatDecidesWhoGetsInIsInEffectOrRefused) {
   for (const char* line :
        {"auth_backends.1 = http\nauth_http.ssl_options.crl_check = peer",
         "auth_backends.1 = ldap\nauth_ldap.servers.1 = a\nauth_ldap.queries.vhost = x",
-        "ssl_options.crl_check = peer", "ssl_options.key.RSAPrivateKey = x",
-        "trust_store.directory = /certificates",
-        "credential_validator.validation_backend = rabbit_credential_validator_password_regexp"}) {
+        "ssl_options.key.RSAPrivateKey = x", "trust_store.url = https://certificates.example"}) {
     EXPECT_THAT(only_error(line), HasSubstr("is not supported: ")) << line;
   }
   for (const char* line :

@@ -110,8 +110,7 @@ TEST_F(ProtocolKeysTest, AFaultyValueClosesItsProtocolAndNoOther) {
     EXPECT_THAT(warnings(), HasSubstr("the listeners of web_mqtt stay closed"));
     EXPECT_FALSE(loaded_.config.mqtt.is_on);
   }
-  EXPECT_THAT(opened("web_mqtt.ssl.crl_check = true", both),
-              ElementsAre("mqtt :1883", "stomp :61613"));
+  EXPECT_THAT(opened("web_mqtt.ssl.cert = x", both), ElementsAre("mqtt :1883", "stomp :61613"));
   EXPECT_THAT(opened("", "rabbitmq_web_stomp",
                      "{rabbitmq_web_stomp, [{ssl_config, [{verify_fun, {a, b}}]}]}"),
               ElementsAre("stomp :61613"));

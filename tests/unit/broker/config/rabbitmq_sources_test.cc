@@ -162,7 +162,7 @@ TEST_F(RabbitMqSources, ASecretFileHasTheFirstPasswordOrStopsTheStart) {
   }
 }
 
-TEST_F(RabbitMqSources, ATrustStoreStopsTheStartOfANodeWithTls) {
+TEST_F(RabbitMqSources, ATrustStoreWithoutADirectoryStopsTheStartOfANodeWithTls) {
   put("enabled_plugins", "[rabbitmq_trust_store].");
   read();
   EXPECT_EQ(errors_, "");

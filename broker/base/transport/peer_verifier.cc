@@ -1,0 +1,170 @@
+#include "broker/base/transport/peer_verifier.h"
+
+#include <openssl/err.h>
+#include <openssl/pem.h>
+#include <openssl/sha.h>
+#include <openssl/ssl.h>
+
+#include <array>
+#include <set>
+
+#include "broker/base/transport/der_files.h"
+#include "broker/base/transport/openssl_error.h"
+#include "broker/base/transport/revocation_lists.h"
+
+namespace coney {
+
+namespace {
+
+using Fingerprint = std::array<unsigned char, SHA256_DIGEST_LENGTH>;
+using Verification = std::unique_ptr<X509_STORE_CTX, decltype(&X509_STORE_CTX_free)>;
+
+// OpenSSL runs each verification only once. Returns null without memory.
+Verification another_verification(X509_STORE_CTX* like, unsigned long flags) {
+  Verification made(X509_STORE_CTX_new(), X509_STORE_CTX_free);
+  if (!made ||
+      X509_STORE_CTX_init(made.get(), X509_STORE_CTX_get0_store(like),
+                          X509_STORE_CTX_get0_cert(like),
+                          X509_STORE_CTX_get0_untrusted(like)) != 1 ||
+      X509_VERIFY_PARAM_set1(X509_STORE_CTX_get0_param(made.get()),
+                             X509_STORE_CTX_get0_param(like)) != 1)
+    return {nullptr, X509_STORE_CTX_free};
+  X509_STORE_CTX_set_flags(made.get(), flags);
+  return made;
+}
+
+int outcome_of(X509_STORE_CTX* verification) {
+  if (X509_verify_cert(verification) == 1) return X509_V_OK;
+  const int error = X509_STORE_CTX_get_error(verification);
+  return error == X509_V_OK ? X509_V_ERR_UNSPECIFIED : error;
+}
+
+// These two are for a chain that is valid apart from revocation.
+int excuse_root(int is_valid, X509_STORE_CTX* verification) {
+  return is_valid || X509_STORE_CTX_get_error_depth(verification) + 1 ==
+                         sk_X509_num(X509_STORE_CTX_get0_chain(verification));
+}
+int excuse_lists(int is_valid, X509_STORE_CTX* verification) {
+  return is_valid || X509_STORE_CTX_get_error(verification) != X509_V_ERR_CERT_REVOKED;
+}
+
+// The methods return OpenSSL's X509_V_* codes.
+struct PeerVerifier {
+  PeerRules rules;
+  std::vector<RevocationList> lists{};
+  std::set<Fingerprint> trusted{};
+
+  int verify(X509_STORE_CTX* verification) const {
+    const int error = outcome_of(verification);
+    if (error != X509_V_OK) return verify_by_trust_store(verification, error);
+    return rules.revocation == PeerRules::Revocation::kNone ? error
+                                                            : check_revocation(verification);
+  }
+
+  // As in RabbitMQ, any certificate of the chain that the client has sent may be in the store.
+  int verify_by_trust_store(X509_STORE_CTX* failed, int error) const {
+    const Verification again = another_verification(failed, X509_V_FLAG_PARTIAL_CHAIN);
+    STACK_OF(X509)* const sent = X509_STORE_CTX_get0_untrusted(failed);
+    STACK_OF(X509)* const anchors = sk_X509_new_null();
+    for (int n = 0; anchors && n < sk_X509_num(sent); ++n) {
+      X509* const certificate = sk_X509_value(sent, n);
+      Fingerprint fingerprint{};
+      if (X509_digest(certificate, EVP_sha256(), fingerprint.data(), nullptr) == 1 &&
+          trusted.contains(fingerprint))
+        sk_X509_push(anchors, certificate);
+    }
+    if (again && sk_X509_num(anchors) > 0) {
+      X509_STORE_CTX_set0_trusted_stack(again.get(), anchors);
+      error = outcome_of(again.get());
+    }
+    sk_X509_free(anchors);
+    return error;
+  }
+
+  std::vector<RevocationList> lists_for(STACK_OF(X509) * chain) const {
+    std::vector<RevocationList> all = lists;
+    const int checked =
+        rules.revocation == PeerRules::Revocation::kPeer ? 1 : sk_X509_num(chain) - 1;
+    for (int n = 0; rules.crl_download_timeout && n < checked; ++n) {
+      for (RevocationList& list :
+           download_revocation_lists(sk_X509_value(chain, n), *rules.crl_download_timeout))
+        all.push_back(std::move(list));
+    }
+    return all;
+  }
+
+  int check_revocation(X509_STORE_CTX* passed) const {
+    using enum PeerRules::Revocation;
+    const Verification again = another_verification(
+        passed,
+        X509_V_FLAG_CRL_CHECK | (rules.revocation == kPeer ? 0 : X509_V_FLAG_CRL_CHECK_ALL));
+    const std::vector<RevocationList> all = lists_for(X509_STORE_CTX_get0_chain(passed));
+    STACK_OF(X509_CRL)* const stack =
+        again ? sk_X509_CRL_new_reserve(nullptr, static_cast<int>(all.size())) : nullptr;
+    if (!stack) return X509_V_ERR_OUT_OF_MEM;
+    for (const RevocationList& list : all) sk_X509_CRL_push(stack, list.get());
+    X509_STORE_CTX_set0_crls(again.get(), stack);
+    X509_STORE_CTX_set_verify_cb(again.get(),
+                                 rules.revocation == kBestEffort ? excuse_lists : excuse_root);
+    const int error = outcome_of(again.get());
+    sk_X509_CRL_free(stack);
+    return error;
+  }
+};
+
+// A damaged file is only a warning. An error would keep the certificates that have been removed.
+SetupResult<std::vector<std::string>> read_trust_store(const std::string& directory,
+                                                       std::set<Fingerprint>& trusted) {
+  std::vector<std::string> warnings;
+  if (directory.empty()) return warnings;
+  const auto files = files_in(directory);
+  if (!files) return files.error();
+  for (const std::string& file : *files) {
+    const auto objects = read_der_objects(file, PEM_STRING_X509);
+    if (!objects || objects->empty()) {
+      warnings.push_back("the trust store leaves out " +
+                         (objects ? file + ": it has no certificate" : objects.error().reason));
+      continue;
+    }
+    // Further certificates are its authorities, whose other clients are not meant.
+    const std::string& der = objects->front();
+    Fingerprint fingerprint{};
+    SHA256(reinterpret_cast<const unsigned char*>(der.data()), der.size(), fingerprint.data());
+    trusted.insert(fingerprint);
+  }
+  return warnings;
+}
+
+int verify_peer(X509_STORE_CTX* verification, void* verifier) {
+  ERR_set_mark();
+  const int error = static_cast<const PeerVerifier*>(verifier)->verify(verification);
+  ERR_pop_to_mark();
+  X509_STORE_CTX_set_error(verification, error);
+  return error == X509_V_OK;
+}
+
+void free_verifier(void*, void* verifier, CRYPTO_EX_DATA*, int, long, void*) {
+  delete static_cast<PeerVerifier*>(verifier);
+}
+
+}  // namespace
+
+SetupResult<std::vector<std::string>> use_peer_rules(SSL_CTX* context, const PeerRules& rules) {
+  if (rules == PeerRules()) return std::vector<std::string>();
+  auto lists = read_revocation_lists(rules.crl_directories);
+  if (!lists) return lists.error();
+  auto verifier = std::make_unique<PeerVerifier>(PeerVerifier{rules, std::move(*lists)});
+  auto warnings = read_trust_store(rules.trust_directory, verifier->trusted);
+  static const int kSlot = SSL_CTX_get_ex_new_index(0, nullptr, nullptr, nullptr, free_verifier);
+  if (SSL_CTX_set_ex_data(context, kSlot, verifier.get()) != 1)
+    return SetupError{take_openssl_error()};
+  SSL_CTX_set_cert_verify_callback(context, verify_peer, verifier.release());
+  if (!rules.trust_directory.empty()) {
+    SSL_CTX_set_verify(context, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
+    // Java shows no certificate whose issuer is missing from this list.
+    SSL_CTX_set_client_CA_list(context, nullptr);
+  }
+  return warnings;
+}
+
+}  // namespace coney
