@@ -18,6 +18,7 @@
 #include "broker/base/log/log_config.h"
 #include "broker/config/listener_config.h"
 #include "broker/config/login_config.h"
+#include "broker/config/password_rules.h"
 #include "broker/config/protocol_config.h"
 #include "broker/config/tls_config.h"
 
@@ -47,6 +48,7 @@ struct DefaultDefinitions {
   std::string write = ".*";
   std::string read = ".*";
   std::vector<std::string> tags = {"administrator"};
+  PasswordHashing hashing = PasswordHashing::kSha256;
 
   bool operator==(const DefaultDefinitions&) const = default;
 };
@@ -80,6 +82,7 @@ struct VhostDefaults {
   std::map<std::string, User> users;  // by name, as the policies; limits by what they are called
   std::map<std::string, Limits> limits;
   std::map<std::string, OperatorPolicy> policies;
+  PasswordHashing hashing = PasswordHashing::kSha256;
   bool operator==(const VhostDefaults&) const = default;
 };
 
@@ -145,6 +148,8 @@ struct ManagementConfig {
   std::string path_prefix;                // "/rabbit", without a slash at its end
   std::vector<std::string> cors_origins;  // "*" is every one
   std::chrono::seconds cors_max_age{1'800};
+  // They replace an answer's own headers of these names, which are in lower case.
+  std::map<std::string, std::string> headers;
   std::chrono::minutes login_session_timeout{480};
   bool disable_stats = false;
   // `management.restrictions.*`. They do not apply to coneyctl on the node itself.
@@ -211,6 +216,7 @@ struct Config {
   std::string anonymous_password = "guest";
   std::vector<std::string> loopback_users = {"guest"};
   LoginConfig logins;
+  PasswordRules passwords;
   DefaultDefinitions defaults;
   VhostDefaults vhost_defaults;
   std::string load_definitions;  // a definitions file, or a directory of them; empty: none

@@ -48,9 +48,6 @@ constexpr std::string_view kKnown[] = {
     "ssl_options.secure_renegotiate",
 
     // Access control
-    "password_hashing_module",
-    "credential_validator.min_length",
-    "credential_validator.regexp",
     "amqp1_0.**",
 
     // Definitions

@@ -26,22 +26,23 @@ std::string faults_text(const std::string& path, const JsonErrors& errors) {
 }
 
 std::optional<std::string> import_text(const std::string& source, std::string_view text,
-                                       Topology& topology, const TellImport& tell) {
-  auto read = parse_definitions(text);
+                                       const Config& config, Topology& topology,
+                                       const TellImport& tell) {
+  auto read = parse_definitions(text, {.vhost = {}, .passwords = config.passwords});
   if (!read) return faults_text(source, read.error());
   if (auto failure = topology.import(read->definitions)) return source + ": " + *failure;
   tell(source, read->warnings);
   return std::nullopt;
 }
 
-std::optional<std::string> import_files(const std::string& path, Topology& topology,
+std::optional<std::string> import_files(const Config& config, Topology& topology,
                                         const TellImport& tell) {
-  const auto files = definition_files(path);
+  const auto files = definition_files(config.load_definitions);
   if (!files) return files.error().message;
   for (const std::string& file : *files) {
     const auto text = read_file(file);
     if (!text) return text.error().message;
-    if (auto failure = import_text(file, *text, topology, tell)) return failure;
+    if (auto failure = import_text(file, *text, config, topology, tell)) return failure;
   }
   return std::nullopt;
 }
@@ -76,7 +77,7 @@ std::optional<std::string> import_url(const Config& config, Topology& topology,
   if (!reply) return reply.error().reason;
   if (reply->status / 100 != 2)
     return fmt::format("{} has answered with status {}", url->shown(), reply->status);
-  return import_text(url->shown(), reply->body, topology, tell);
+  return import_text(url->shown(), reply->body, config, topology, tell);
 }
 
 }  // namespace
@@ -86,10 +87,13 @@ std::optional<std::string> add_initial_definitions(const Config& config, Topolog
   const bool has_files = !config.load_definitions.empty(),
              has_url = !config.definitions_url.empty();
   auto failure = topology.import(missing_own_parameters(topology.catalog()));
-  if (!failure && has_files) failure = import_files(config.load_definitions, topology, tell);
+  if (!failure && has_files) failure = import_files(config, topology, tell);
   if (!failure && has_url) failure = import_url(config, topology, tell);
   // As with RabbitMQ, a definitions file brings its own users and vhosts.
-  return failure || has_files || has_url ? failure : topology.create_defaults(config.defaults);
+  if (failure || has_files || has_url) return failure;
+  const auto refusal = config.passwords.refusal_of(config.defaults.password);
+  if (refusal && topology.catalog().vhosts().empty()) return "default_pass: " + *refusal;
+  return topology.create_defaults(config.defaults);
 }
 
 }  // namespace coney

@@ -142,12 +142,14 @@ std::optional<std::string> skip_queue_ids(TopologyState& state, StoredQueueId up
 std::optional<std::string> apply_defaults(TopologyState& state,
                                           const DefaultDefinitions& defaults) {
   if (!state.catalog().vhosts().empty()) return std::nullopt;
-  auto hash = hash_password(defaults.password, PasswordHashing::kSha256, random_salt());
+  auto hash = hash_password(defaults.password, defaults.hashing, random_salt());
   if (!hash) return "the default user has an empty password";
   Definitions all;
   all.vhosts.push_back({.name = defaults.vhost, .description = "Default virtual host"});
-  all.users.push_back(
-      {.name = defaults.user, .password_hash = std::move(*hash), .tags = defaults.tags});
+  all.users.push_back({.name = defaults.user,
+                       .password_hash = std::move(*hash),
+                       .hashing = defaults.hashing,
+                       .tags = defaults.tags});
   all.permissions.push_back({.user = defaults.user,
                              .vhost = defaults.vhost,
                              .configure = defaults.configure,

@@ -15,10 +15,12 @@ Pattern compiled(const std::string& pattern) {
 
 // Hashes the password only once, because hashing is slow and sharing the salt between vhosts
 // reveals nothing.
-NewVhostRules::Grant grant_of(const std::string& name, const VhostDefaults::User& user) {
-  auto hash = hash_password(user.password, PasswordHashing::kSha256, random_salt());
+NewVhostRules::Grant grant_of(const std::string& name, const VhostDefaults::User& user,
+                              PasswordHashing hashing) {
+  auto hash = hash_password(user.password, hashing, random_salt());
   return {.user = {.name = name,
                    .password_hash = user.password.empty() || !hash ? "" : std::move(*hash),
+                   .hashing = hashing,
                    .tags = user.tags},
           .permission = {
               .user = name, .configure = user.configure, .write = user.write, .read = user.read}};
@@ -40,7 +42,7 @@ PolicyRecord policy_of(const std::string& name, const VhostDefaults::OperatorPol
 
 NewVhostRules::NewVhostRules(const VhostDefaults& defaults) {
   for (const auto& [name, user] : defaults.users) {
-    users_.push_back({compiled(user.vhost_pattern), grant_of(name, user)});
+    users_.push_back({compiled(user.vhost_pattern), grant_of(name, user, defaults.hashing)});
   }
   for (const auto& [id, limits] : defaults.limits) {
     limits_.push_back({compiled(limits.vhost_pattern), limits});

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "amqp/table.h"
+#include "persistence/definitions/password_hashing.h"
 #include "persistence/stored_ids.h"
 
 namespace coney {
@@ -23,8 +24,6 @@ struct VhostRecord {
   bool protected_from_deletion = false;
   bool operator==(const VhostRecord&) const = default;
 };
-
-enum class PasswordHashing : std::uint8_t { kSha256, kSha512, kMd5 };
 
 struct UserRecord {
   std::string name;

@@ -44,6 +44,8 @@ constexpr Renaming kRenamedTerms[] = {
     {"definitions.local_path", "definitions.local.path"},
     {"definitions.ssl_options", "definitions.tls"},
     {"definitions.url", "definitions.https.url"},
+    {"management.content_security_policy", "management.csp.policy"},
+    {"management.strict_transport_security", "management.hsts.policy"},
     {"log.categories", "log"},
     {"log.console.enabled", "log.console"},
     {"log.file.file", "log.file"},

@@ -36,6 +36,39 @@ constexpr ConfigKey kAccessKeys[] = {
      .help = "Password of `anonymous_login_user`. It is checked at each anonymous login.",
      .secret = true,
      .set = [](Draft& d, const Name&, const Value& v) { d.config.anonymous_password = v.text; }},
+    {.key = "password_hashing_module",
+     .section = Section::kAccess,
+     .fallback = "rabbit_password_hashing_sha256",
+     .help = "Algorithm for new passwords, and for imported hashes that name none: "
+             "`rabbit_password_hashing_` with `sha256`, `sha512` or `md5`.",
+     .set = [](Draft& d, const Name&, const Value& v) { d.password_hashing = v.text; }},
+    {.key = "credential_validator.validation_backend",
+     .section = Section::kAccess,
+     .value = {.type = Type::kChoice,
+               .choices = "rabbit_credential_validator_accept_everything|"
+                          "rabbit_credential_validator_min_password_length|"
+                          "rabbit_credential_validator_password_regexp"},
+     .fallback = "rabbit_credential_validator_accept_everything",
+     .help = "Rule for new passwords. It cannot apply to a password that is given as a hash.",
+     .set =
+         [](Draft& d, const Name&, const Value& v) {
+           d.config.passwords.check = static_cast<PasswordRules::Check>(v.choice);
+         }},
+    {.key = "credential_validator.min_length",
+     .section = Section::kAccess,
+     .value = {.type = Type::kInteger, .maximum = kInt32Max},
+     .fallback = "12",
+     .help = "Least number of bytes, for the rule `min_password_length`.",
+     .set =
+         [](Draft& d, const Name&, const Value& v) {
+           d.config.passwords.least_bytes = static_cast<std::size_t>(v.integer);
+         }},
+    {.key = "credential_validator.regexp",
+     .section = Section::kAccess,
+     .value = {.type = Type::kPattern},
+     .help = "Regular expression that is searched for in the password, for the rule "
+             "`password_regexp`.",
+     .set = [](Draft& d, const Name&, const Value& v) { d.config.passwords.pattern = v.text; }},
     {.key = "loopback_users.$user",
      .section = Section::kAccess,
      .value = {.type = Type::kBoolean},

@@ -53,6 +53,52 @@ constexpr ConfigKey kManagementKeys[] = {
      .help = "Origins whose pages may use the HTTP API, one per key. `*` allows every origin, but "
              "those pages cannot use the user's login.",
      .set = [](Draft& d, const Name& n, const Value& v) { d.cors_origins[n] = v.text; }},
+    {.key = "management.csp.policy",
+     .section = Section::kManagement,
+     .value = {.may_be_empty = true},
+     .help = "Value of the header `Content-Security-Policy` in the answers of the HTTP API and"
+             " the dashboard.",
+     .set =
+         [](Draft& d, const Name&, const Value& v) {
+           d.config.management.headers["content-security-policy"] = v.text;
+         }},
+    {.key = "management.hsts.policy",
+     .section = Section::kManagement,
+     .value = {.may_be_empty = true},
+     .help = "Value of the header `Strict-Transport-Security` in the answers of the HTTP API "
+             "and the dashboard.",
+     .set =
+         [](Draft& d, const Name&, const Value& v) {
+           d.config.management.headers["strict-transport-security"] = v.text;
+         }},
+    {.key = "management.headers.content_type_options",
+     .section = Section::kManagement,
+     .value = {.may_be_empty = true},
+     .help = "Value of the header `X-Content-Type-Options` in the answers of the HTTP API and "
+             "the dashboard.",
+     .set = [](Draft& d, const Name&,
+               const Value& v) { d.config.management.headers["x-content-type-options"] = v.text; }},
+    {.key = "management.headers.xss_protection",
+     .section = Section::kManagement,
+     .value = {.may_be_empty = true},
+     .help = "Value of the header `X-XSS-Protection` in the answers of the HTTP API and the "
+             "dashboard.",
+     .set = [](Draft& d, const Name&,
+               const Value& v) { d.config.management.headers["x-xss-protection"] = v.text; }},
+    {.key = "management.headers.frame_options",
+     .section = Section::kManagement,
+     .value = {.may_be_empty = true},
+     .help = "Value of the header `X-Frame-Options` in the answers of the HTTP API and the "
+             "dashboard.",
+     .set = [](Draft& d, const Name&,
+               const Value& v) { d.config.management.headers["x-frame-options"] = v.text; }},
+    {.key = "management.headers.referrer_policy",
+     .section = Section::kManagement,
+     .value = {.may_be_empty = true},
+     .help = "Value of the header `Referrer-Policy` in the answers of the HTTP API and the "
+             "dashboard.",
+     .set = [](Draft& d, const Name&,
+               const Value& v) { d.config.management.headers["referrer-policy"] = v.text; }},
     {.key = "management.cors.max_age",
      .section = Section::kManagement,
      .value = {.type = Type::kInteger, .minimum = 0, .maximum = kInt32Max},

@@ -67,6 +67,7 @@ class Finish {
     finish_access();
     config_.logins = read_login_settings(draft_, std::bind_front(&Finish::fail, this),
                                          std::bind_front(&Finish::warn, this));
+    finish_passwords();
     finish_definitions();
     finish_limits();
     finish_node();
@@ -173,6 +174,33 @@ class Finish {
     config_.defaults.tags.clear();
     for (const auto& [tag, set] : draft_.user_tags) {
       if (set) config_.defaults.tags.push_back(tag);
+    }
+  }
+
+  void finish_passwords() {
+    using enum PasswordRules::Check;
+    PasswordRules& rules = config_.passwords;
+    const std::string& module = draft_.password_hashing;
+    if (module == "rabbit_password_hashing_sha512") {
+      rules.hashing = PasswordHashing::kSha512;
+    } else if (module == "rabbit_password_hashing_md5") {
+      rules.hashing = PasswordHashing::kMd5;
+    } else if (!module.empty() && module != "rabbit_password_hashing_sha256") {
+      warn("password_hashing_module",
+           "password_hashing_module: Coney lacks " + module + ", and uses SHA-256");
+    }
+    config_.defaults.hashing = config_.vhost_defaults.hashing = rules.hashing;
+    const std::string length = "credential_validator.min_length",
+                      pattern = "credential_validator.regexp";
+    for (const auto& [key, check] : {std::pair(length, kLength), {pattern, kPattern}}) {
+      if (has(key) && rules.check != check)
+        warn(key, key + " has no effect without its credential_validator.validation_backend");
+    }
+    if (rules.check == kPattern && !has(pattern))
+      fail("credential_validator.", "this validation_backend needs " + pattern);
+    for (const auto& [name, user] : config_.vhost_defaults.users) {
+      if (const auto refusal = rules.refusal_of(user.password); refusal && !user.password.empty())
+        fail("default_users.", fmt::format("default_users.{}.password: {}", name, *refusal));
     }
   }
 
@@ -328,6 +356,10 @@ class Finish {
     management.cors_origins = values_of(std::move(draft_.cors_origins));
     management.tls = finish_tls(std::move(draft_.management_tls), kManagement.tls);
     finish_either();
+    for (auto& [name, value] : management.headers) {
+      // advanced.config may spread a policy over several lines.
+      std::ranges::replace_if(value, [](unsigned char each) { return each < ' '; }, ' ');
+    }
     management.http = draft_.management_tcp.limits;
     management.https = draft_.management_ssl.limits;
     finish_web(kManagement, draft_.management_tcp, draft_.management_ssl, management.tls,

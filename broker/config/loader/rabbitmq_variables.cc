@@ -76,9 +76,7 @@ class Variables {
     if (name == "DEFAULT_PASS_FILE") return set_from_file("default_pass", "DEFAULT_PASS", value);
     if (advanced::holds_erlang_arguments(variable_)) return;
     if (name == "USERNAME" || name == "PASSWORD" || name == "PASSWORD_FILE") {
-      warn(
-          "this variable of Bitnami's image does not replace guest; set RABBITMQ_DEFAULT_USER and "
-          "RABBITMQ_DEFAULT_PASS");
+      take_bitnami_login(name, value);
     } else if (turns_on_tls(name)) {
       result_.errors.push_back(
           {variable_,
@@ -86,6 +84,20 @@ class Variables {
     } else {
       warn("this variable has no effect in Coney");
     }
+  }
+
+  // The first user of Bitnami's image is called "user" by default.
+  void take_bitnami_login(std::string_view name, const std::string& value) {
+    for (const char* own :
+         {"DEFAULT_USER", "DEFAULT_PASS", "DEFAULT_USER_FILE", "DEFAULT_PASS_FILE"}) {
+      if (!value_of(own).empty()) return warn(fmt::format("{}{} takes precedence", kRabbitMq, own));
+    }
+    if (value_of("PASSWORD").empty() && value_of("PASSWORD_FILE").empty())
+      return warn("this variable does not replace guest without RABBITMQ_PASSWORD");
+    if (name == "USERNAME") return set("default_user", value);
+    if (value_of("USERNAME").empty()) set("default_user", "user");
+    name == "PASSWORD" ? set("default_pass", value)
+                       : set_from_file("default_pass", "PASSWORD", value);
   }
 
   // A fault stops the start, because the broker would otherwise create guest.

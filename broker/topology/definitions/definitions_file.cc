@@ -112,6 +112,8 @@ class DefinitionsReader {
   }
 
   std::string hash_of_password(const JsonObjectReader& entry, const UserRecord& user) {
+    if (const auto refusal = options_.passwords.refusal_of(entry.text("password")))
+      entry.report("password", "credential_validation_failed: " + *refusal);
     auto hash = hash_password(entry.text("password"), user.hashing, options_.salt());
     if (!hash)
       warn("user '" + user.name + "' cannot log in with a password: the password is empty");
@@ -131,7 +133,7 @@ class DefinitionsReader {
     std::string version = root_.text_or("rabbit_version", "");
     bool old = version.size() > 4 && version.starts_with("3.") && version[2] >= '0' &&
                version[2] <= '5' && version[3] == '.';
-    return old ? PasswordHashing::kMd5 : PasswordHashing::kSha256;
+    return old ? PasswordHashing::kMd5 : options_.passwords.hashing;
   }
 
   void read_permission(const JsonObjectReader& entry) {

@@ -16,6 +16,7 @@
 #include <string_view>
 #include <vector>
 
+#include "broker/config/password_rules.h"
 #include "broker/model/auth/password_hash.h"
 #include "broker/topology/definitions/json_place.h"
 #include "persistence/definitions/records.h"
@@ -33,6 +34,7 @@ struct DefinitionsReadOptions {
   std::optional<std::string> vhost;
   // For users with a plain `password`.
   PasswordSalt (*salt)() = random_salt;
+  PasswordRules passwords{};
 };
 
 // A queue's type is that of the argument x-queue-type, else of its `type`, else its vhost's default

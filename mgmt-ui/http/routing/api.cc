@@ -345,6 +345,10 @@ void Api::decorate(const Request& request, Answer& answer) const {
   add_default(answer, "content-security-policy", "script-src 'self'; object-src 'self'");
   answer.headers.emplace_back("x-content-type-options", "nosniff");
   answer.headers.emplace_back("vary", "accept, accept-encoding, origin");
+  for (const auto& given : services_.config().management.headers) {
+    std::erase_if(answer.headers, [&given](const auto& own) { return own.first == given.first; });
+    if (!given.second.empty()) answer.headers.emplace_back(given);
+  }
   add_cors(request, answer);
 }
 

@@ -41,7 +41,7 @@ Reply reset_attempts(Call& call) {
 }
 
 Reply show_hash(Call& call) {
-  auto hash = hash_password(call.name("password"), PasswordHashing::kSha256, random_salt());
+  auto hash = hash_password(call.name("password"), call.config().passwords.hashing, random_salt());
   if (!hash) return bad_request("cannot hash an empty password");
   return json_answer(json::object{{"ok", *hash}});
 }

@@ -178,6 +178,7 @@ void confine_to_vhost(const Call& call, const std::string& vhost, DefinitionsFil
 
 // A long document is read elsewhere, beside what others ask for.
 Reply import(Call& call, DefinitionsReadOptions options) {
+  options.passwords = call.config().passwords;
   Faults faults;
   auto use = read_flag(call.request, "warnings", false, faults) ? carry_in_and_tell : carry_in;
   if (read_flag(call.request, "dry_run", false, faults)) use = compare;

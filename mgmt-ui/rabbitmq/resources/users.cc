@@ -50,7 +50,7 @@ Reply show_user(Call& call) {
 
 void read_password_hash(JsonBody& body, PutUser& command) {
   const std::string algorithm =
-      body.optional_text("hashing_algorithm").value_or("rabbit_password_hashing_sha256");
+      body.optional_text("hashing_algorithm").value_or(std::string(to_string(command.hashing)));
   const auto hashing = password_hashing_from(algorithm);
   if (!hashing) {
     body.faults().report("/hashing_algorithm", json::string("unknown hashing algorithm"));
@@ -64,14 +64,21 @@ void read_password_hash(JsonBody& body, PutUser& command) {
 }
 
 // Without either the user cannot log in by password; so it is with an empty one.
-void read_password(JsonBody& body, PutUser& command) {
+void read_password(const Call& call, JsonBody& body, PutUser& command) {
+  const PasswordRules& rules = call.config().passwords;
+  command.hashing = rules.hashing;
   if (body.has("password") && body.has("password_hash")) {
     body.faults().report("/password_hash",
                          json::string("both_password_and_password_hash_are_provided"));
   } else if (body.has("password_hash")) {
     read_password_hash(body, command);
   } else if (const auto password = body.optional_text("password")) {
-    auto hash = hash_password(*password, PasswordHashing::kSha256, random_salt());
+    // As in RabbitMQ, only the command line tool tells the rule.
+    if (const auto refusal = rules.refusal_of(*password))
+      body.faults().report(
+          "/password",
+          json::string(call.caller.is_local ? *refusal : "credential_validation_failed"));
+    auto hash = hash_password(*password, rules.hashing, random_salt());
     command.password_hash = std::move(hash).value_or("");
   }
 }
@@ -97,7 +104,7 @@ Reply put_user(Call& call) {
     body->faults().report("/tags", json::string("tags_not_present"));
   }
   command.tags = body->optional_words("tags").value_or(std::vector<std::string>());
-  read_password(*body, command);
+  read_password(call, *body, command);
   read_first_permissions(*body, command);
   if (body->faults().any()) return bad_request(body->faults());
   return carry_out(call, std::move(command));
