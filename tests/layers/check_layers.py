@@ -47,7 +47,8 @@ FLOORS = {
     ],
     "broker/base": [
         ["websocket"],
-        ["erlang", "log", "pattern", "shared", "transport"],
+        ["log"],
+        ["erlang", "pattern", "shared", "transport"],
         ["."],
     ],
     "broker/config": [

@@ -15,7 +15,9 @@
 #include "broker/base/log/log_line.h"
 #include "broker/base/log/log_output.h"
 #include "broker/base/log/log_redirect.h"
+#include "broker/base/log/log_rotation.h"
 #include "broker/base/log/log_tail.h"
+#include "broker/base/log/syslog_sender.h"
 #include "persistence/thread_name.h"
 #include "protocols/limits.h"
 
@@ -86,10 +88,16 @@ class Sink final : public LeveledSink {
     const std::lock_guard lock(mutex_);
     return output_.open();
   }
+  void rotate(const std::string& path, const RotationConfig& config) {
+    rotation_.emplace(path, config);
+  }
   uint64_t lost() const { return lost_.load(std::memory_order_relaxed); }
 
  private:
   void take(const Entry& entry) override {
+    if (rotation_ && rotation_->rotate_if_due(std::chrono::system_clock::to_time_t(entry.time)))
+      is_moved_ = true;
+    if (is_moved_) is_moved_ = output_.open().has_value();
     const auto notice = [&](uint64_t missing) { return missing_line(entry, missing); };
     if (!output_.write(format_line(entry, format_), notice)) {
       lost_.fetch_add(1, std::memory_order_relaxed);
@@ -102,7 +110,32 @@ class Sink final : public LeveledSink {
   }
 
   LogOutput output_;
+  std::optional<LogRotation> rotation_;
+  bool is_moved_ = false;  // The open file is not the one with the name.
   const Format format_;
+  std::atomic<uint64_t> lost_{0};
+};
+
+// Reports an outage to the other outputs.
+class SyslogSink final : public LeveledSink {
+ public:
+  SyslogSink(const SyslogConfig& config, const Thresholds& thresholds,
+             std::shared_ptr<spdlog::logger> others)
+      : LeveledSink(thresholds), sender_(config), others_(std::move(others)) {}
+
+  uint64_t lost() const { return lost_.load(std::memory_order_relaxed); }
+
+ private:
+  void take(const Entry& entry) override {
+    if (sender_.send(entry)) return;
+    lost_.fetch_add(1, std::memory_order_relaxed);
+    if (const auto failure = sender_.take_failure())
+      others_->log(pack(Category::kDefault, Level::kWarning), spdlog::level::info,
+                   spdlog::string_view_t(*failure));
+  }
+
+  SyslogSender sender_;
+  const std::shared_ptr<spdlog::logger> others_;
   std::atomic<uint64_t> lost_{0};
 };
 
@@ -130,9 +163,24 @@ void cut_long_line(fmt::memory_buffer& text) {
 
 constexpr int kNoLevel = -1;
 
-struct Log {
+// A thread that feeds some sinks.
+struct Feeder {
+  Feeder(const char* name, const std::vector<spdlog::sink_ptr>& sinks)
+      : thread(std::make_shared<spdlog::details::thread_pool>(kWaitingLines, 1,
+                                                              [name] { name_this_thread(name); })),
+        logger(
+            std::make_shared<spdlog::async_logger>(name, sinks.begin(), sinks.end(), thread,
+                                                   spdlog::async_overflow_policy::overrun_oldest)) {
+    logger->set_error_handler([](const std::string&) {});
+  }
+
   std::shared_ptr<spdlog::details::thread_pool> thread;
   std::shared_ptr<spdlog::async_logger> logger;
+};
+
+struct Log {
+  std::unique_ptr<Feeder> local, remote;
+  std::shared_ptr<SyslogSink> syslog;  // It is null like `remote`.
   std::vector<std::shared_ptr<Sink>> sinks;
   std::shared_ptr<TailSink> tail;
   std::atomic<int> level_set = kNoLevel;  // while it runs
@@ -162,6 +210,7 @@ std::optional<std::string> open_sinks(const LogConfig& config, Log& log) {
   if (config.file.empty()) return std::nullopt;
   auto file = std::make_shared<Sink>(config.file, config.file_format,
                                      thresholds_of(config, config.file_level));
+  file->rotate(config.file, config.rotation);
   if (auto wrong = file->open()) return wrong;
   log.sinks.push_back(std::move(file));
   return std::nullopt;
@@ -180,8 +229,11 @@ void write(Category category, Level level, fmt::string_view format, fmt::format_
     cut_long_line(text);
     if (redirected) return redirected(level, {text.data(), text.size()});
     if (!running) return;
-    running->logger->log(pack(category, level), spdlog::level::info,
-                         spdlog::string_view_t(text.data(), text.size()));
+    for (const Feeder* feeder : {running->local.get(), running->remote.get()}) {
+      if (feeder)
+        feeder->logger->log(pack(category, level), spdlog::level::info,
+                            spdlog::string_view_t(text.data(), text.size()));
+    }
   } catch (...) {
     // Out of memory, or a formatter that throws: the line is not worth the broker.
   }
@@ -192,15 +244,15 @@ void write(Category category, Level level, fmt::string_view format, fmt::format_
 std::optional<std::string> start(const LogConfig& config) {
   auto log = std::make_unique<Log>();
   std::optional<std::string> wrong = open_sinks(config, *log);
-  log->thread = std::make_shared<spdlog::details::thread_pool>(kWaitingLines, 1,
-                                                               [] { name_this_thread("logger"); });
   log->tail = std::make_shared<TailSink>(thresholds_of(config, std::nullopt));
   std::vector<spdlog::sink_ptr> sinks(log->sinks.begin(), log->sinks.end());
   sinks.push_back(log->tail);
-  log->logger =
-      std::make_shared<spdlog::async_logger>("coney", sinks.begin(), sinks.end(), log->thread,
-                                             spdlog::async_overflow_policy::overrun_oldest);
-  log->logger->set_error_handler([](const std::string&) {});
+  log->local = std::make_unique<Feeder>("logger", sinks);
+  if (config.syslog.is_on) {
+    log->syslog = std::make_shared<SyslogSink>(
+        config.syslog, thresholds_of(config, config.syslog.level), log->local->logger);
+    log->remote = std::make_unique<Feeder>("syslog", std::vector<spdlog::sink_ptr>{log->syslog});
+  }
   open_gates(log.get());
   running = std::move(log);
   return wrong;
@@ -213,7 +265,7 @@ void redirect(Level threshold, Receiver receiver) {
 
 void stop() {
   if (running) {
-    if (const size_t dropped = running->thread->overrun_counter()) {
+    if (const size_t dropped = running->local->thread->overrun_counter()) {
       error(Category::kDefault,
             "{} log lines were dropped because they were logged faster than they could be written",
             dropped);
@@ -237,6 +289,7 @@ void set_level(Level level) {
   running->level_set = static_cast<int>(level);
   for (const auto& sink : running->sinks) sink->set_level(level);
   running->tail->set_level(level);
+  if (running->syslog) running->syslog->set_level(level);
   open_gates(running.get());
 }
 
@@ -248,8 +301,10 @@ std::optional<Level> level_set() {
 
 uint64_t lost() {
   if (!running) return 0;
-  uint64_t lines = running->thread->overrun_counter();
+  uint64_t lines = running->local->thread->overrun_counter();
   for (const auto& sink : running->sinks) lines += sink->lost();
+  if (running->syslog)
+    lines += running->syslog->lost() + running->remote->thread->overrun_counter();
   return lines;
 }
 

@@ -1,6 +1,6 @@
 #pragma once
 // What the log is told to do: the vocabulary (levels, categories) and the settings that the
-// configuration fills in. Plain values, no behaviour, no dependency.
+// configuration fills in. Plain values, no behaviour.
 
 #include <array>
 #include <cstddef>
@@ -8,6 +8,8 @@
 #include <optional>
 #include <string>
 #include <string_view>
+
+#include "broker/base/transport/tls_options.h"
 
 namespace coney::log {
 
@@ -54,6 +56,38 @@ constexpr std::string_view name(Category category) {
 
 enum class Format : uint8_t { kPlaintext, kJson };
 
+// The local times at which a log file is rotated. A field that is not set matches any time.
+struct RotationTimes {
+  static constexpr int kLastDay = 0;
+
+  std::optional<int> weekday, day, hour;  // Sunday is 0.
+  int minute = 0;
+  bool operator==(const RotationTimes&) const = default;
+};
+
+struct RotationConfig {
+  std::optional<RotationTimes> times;
+  std::uint64_t bytes = 0;  // 0 is no limit.
+  std::uint32_t kept_files = 0;
+  bool compresses = false;
+  bool operator==(const RotationConfig&) const = default;
+};
+
+struct SyslogConfig {
+  enum class Way : uint8_t { kUdp, kTcp, kTls };
+
+  bool is_on = false;
+  std::optional<Level> level;
+  Format format = Format::kPlaintext;
+  std::string host = "127.0.0.1", identity = "rabbitmq-server";
+  std::uint16_t port = 514;
+  Way way = Way::kUdp;
+  bool is_rfc5424 = false;
+  unsigned facility = 3;  // daemon
+  TlsOptions tls;
+  bool operator==(const SyslogConfig&) const = default;
+};
+
 struct LogConfig {
   bool console = true;
   bool console_to_stderr = false;
@@ -63,6 +97,8 @@ struct LogConfig {
   std::string file;                 // an absolute or working-directory path; empty: no file
   std::optional<Level> file_level;  // a floor, as console_level
   Format file_format = Format::kPlaintext;
+  RotationConfig rotation{};
+  SyslogConfig syslog{};
 
   // A category without a level of its own has that of kDefault, which is info when unset. A message
   // goes to a sink when it is at least as severe as its category's level and the sink's.

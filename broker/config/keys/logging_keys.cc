@@ -1,5 +1,6 @@
 #include "broker/config/keys/keys.h"
 #include "broker/config/keys/setting.h"
+#include "broker/config/keys/tls_options.h"
 
 namespace coney {
 namespace {
@@ -72,6 +73,109 @@ constexpr ConfigKey kLoggingKeys[] = {
      .help = "Lines of text, or one JSON object per line.",
      .set = [](Draft& d, const Name&,
                const Value& v) { d.config.log.file_format = static_cast<log::Format>(v.choice); }},
+    {.key = "log.file.rotation.size",
+     .section = Section::kLogging,
+     .value = {.type = Type::kBytes},
+     .fallback = "0",
+     .help = "Size in bytes at which the log file is rotated; 0 is no limit.",
+     .set =
+         [](Draft& d, const Name&, const Value& v) {
+           d.config.log.rotation.bytes = static_cast<std::uint64_t>(v.integer);
+         }},
+    {.key = "log.file.rotation.date",
+     .section = Section::kLogging,
+     .value = {.may_be_empty = true},
+     .help = "Local time of the rotation: `$D0` daily at midnight, `$H30` hourly, `$W0D23` on "
+             "Sundays at 23:00, `$M1D0` or `$MLD0` on the first or last day of a month.",
+     .set = [](Draft& d, const Name&, const Value& v) { d.log_rotation_date = v.text; }},
+    {.key = "log.file.rotation.count",
+     .section = Section::kLogging,
+     .value = {.type = Type::kInteger, .maximum = kInt32Max},
+     .fallback = "0",
+     .help = "Number of rotated files to keep. With 0, a rotation deletes the log.",
+     .set =
+         [](Draft& d, const Name&, const Value& v) {
+           d.config.log.rotation.kept_files = static_cast<std::uint32_t>(v.integer);
+         }},
+    {.key = "log.file.rotation.compress",
+     .section = Section::kLogging,
+     .value = {.type = Type::kBoolean},
+     .fallback = "false",
+     .help = "Whether rotated files are compressed with gzip.",
+     .set = [](Draft& d, const Name&,
+               const Value& v) { d.config.log.rotation.compresses = v.boolean; }},
+    {.key = "log.syslog",
+     .section = Section::kLogging,
+     .value = {.type = Type::kBoolean},
+     .fallback = "false",
+     .help = "Whether to log to a syslog server. Lines are lost while it is unreachable.",
+     .set = [](Draft& d, const Name&, const Value& v) { d.config.log.syslog.is_on = v.boolean; }},
+    {.key = "log.syslog.level",
+     .section = Section::kLogging,
+     .value = {.type = Type::kLogLevel},
+     .help = "Minimum level for syslog.",
+     .set = [](Draft& d, const Name&, const Value& v) { d.config.log.syslog.level = level(v); }},
+    {.key = "log.syslog.formatter",
+     .section = Section::kLogging,
+     .value = {.type = Type::kChoice, .choices = "plaintext|json"},
+     .fallback = "plaintext",
+     .help = "Text, or a JSON object.",
+     .set =
+         [](Draft& d, const Name&, const Value& v) {
+           d.config.log.syslog.format = static_cast<log::Format>(v.choice);
+         }},
+    {.key = "log.syslog.host",
+     .section = Section::kLogging,
+     .fallback = "127.0.0.1",
+     .help = "Name or address of the server.",
+     .set = [](Draft& d, const Name&, const Value& v) { d.config.log.syslog.host = v.text; }},
+    {.key = "log.syslog.ip",
+     .section = Section::kLogging,
+     .help = "Same as `log.syslog.host`.",
+     .set = [](Draft& d, const Name&, const Value& v) { d.config.log.syslog.host = v.text; }},
+    {.key = "log.syslog.port",
+     .section = Section::kLogging,
+     .value = {.type = Type::kInteger, .minimum = 1, .maximum = 65535},
+     .fallback = "514",
+     .help = "Port of the server.",
+     .set =
+         [](Draft& d, const Name&, const Value& v) {
+           d.config.log.syslog.port = static_cast<std::uint16_t>(v.integer);
+         }},
+    {.key = "log.syslog.transport",
+     .section = Section::kLogging,
+     .value = {.type = Type::kChoice, .choices = "udp|tcp|tls|ssl"},
+     .fallback = "udp",
+     .help = "`ssl` is the same as `tls`.",
+     .set =
+         [](Draft& d, const Name&, const Value& v) {
+           d.config.log.syslog.way =
+               static_cast<log::SyslogConfig::Way>(std::min<std::size_t>(v.choice, 2));
+         }},
+    {.key = "log.syslog.protocol",
+     .section = Section::kLogging,
+     .value = {.type = Type::kChoice, .choices = "rfc3164|rfc5424"},
+     .fallback = "rfc3164",
+     .help = "Format of the header.",
+     .set = [](Draft& d, const Name&,
+               const Value& v) { d.config.log.syslog.is_rfc5424 = v.choice == 1; }},
+    {.key = "log.syslog.identity",
+     .section = Section::kLogging,
+     .fallback = "rabbitmq-server",
+     .help = "Name of the application in the header.",
+     .set = [](Draft& d, const Name&, const Value& v) { d.config.log.syslog.identity = v.text; }},
+    {.key = "log.syslog.facility",
+     .section = Section::kLogging,
+     .value = {.type = Type::kChoice,
+               .choices = "kern|user|mail|daemon|auth|syslog|lpr|news|uucp|cron|authpriv|ftp|"
+                          "ntp|audit|alert|clock|local0|local1|local2|local3|local4|local5|"
+                          "local6|local7|kernel"},
+     .fallback = "daemon",
+     .help = "Facility in the header.",
+     .set =
+         [](Draft& d, const Name&, const Value& v) {
+           d.config.log.syslog.facility = v.text == "kernel" ? 0 : static_cast<unsigned>(v.choice);
+         }},
     {.key = "log.default.level",
      .section = Section::kLogging,
      .value = {.type = Type::kLogLevel},
@@ -135,7 +239,15 @@ constexpr ConfigKey kLoggingKeys[] = {
 }  // namespace
 
 std::span<const ConfigKey> logging_keys() {
-  return kLoggingKeys;
+  static const std::vector<ConfigKey> kRows = [] {
+    std::vector<ConfigKey> rows(std::begin(kLoggingKeys), std::end(kLoggingKeys));
+    add_client_tls_rows<&Draft::syslog_tls>(rows, {.prefix = "log.syslog.ssl_options.",
+                                                   .section = Section::kLogging,
+                                                   .like = "auth_http.ssl_options.",
+                                                   .whose = "the syslog server"});
+    return rows;
+  }();
+  return kRows;
 }
 
 }  // namespace coney

@@ -7,12 +7,14 @@
 #include <charconv>
 #include <filesystem>
 
+#include "broker/base/log/log_rotation.h"
 #include "broker/base/transport/certificate_purpose.h"
 #include "broker/base/transport/tls_ciphers.h"
 #include "broker/config/erlang_cookie.h"
 #include "broker/config/loader/tls_faults.h"
 #include "broker/config/login_settings.h"
 #include "broker/config/peer_discovery.h"
+#include "broker/config/tls_options.h"
 #include "persistence/directory/data_directory.h"
 
 namespace coney {
@@ -71,6 +73,7 @@ class Finish {
     finish_definitions();
     finish_limits();
     finish_node();
+    finish_log();
     finish_cluster();
     finish_management();
     finish_metrics();
@@ -238,6 +241,18 @@ class Finish {
     if (config_.node_name.empty()) config_.node_name = "rabbit@" + short_host_name();
     if (config_.cluster_name.empty()) config_.cluster_name = config_.node_name;
     if (config_.data_dir.empty()) config_.data_dir = default_data_dir(environment_);
+  }
+
+  void finish_log() {
+    if (log::SyslogConfig& syslog = config_.log.syslog; syslog.way == log::SyslogConfig::Way::kTls)
+      syslog.tls = tls_options(finish_tls(std::move(draft_.syslog_tls), "log.syslog.ssl_options."));
+    const std::string rotation = "log.file.rotation";
+    config_.log.rotation.times = log::parse_rotation_times(draft_.log_rotation_date);
+    if (!config_.log.rotation.times && !draft_.log_rotation_date.empty())
+      warn(rotation + ".date",
+           rotation + ".date is ignored; expected a time such as $D0 or $W0D23");
+    if (config_.log.file.empty() && has(rotation))
+      warn(rotation, rotation + " has no effect without log.file");
     if (config_.log.file.empty()) return;
     const fs::path log_dir =
         draft_.log_dir.empty() ? fs::path(config_.data_dir) / "log" : fs::path(draft_.log_dir);

@@ -126,9 +126,9 @@ class Variables {
   }
 
   void set_log(const std::string& value) {
-    if (value.starts_with("exchange:") || value.starts_with("syslog:")) {
-      return warn("Coney logs only to the console or to a file, so the variable is ignored");
-    }
+    if (value.starts_with("syslog:")) return set("log.syslog", "true");
+    if (value.starts_with("exchange:"))
+      return warn("Coney does not log to an exchange, so the variable is ignored");
     const bool to_console = value == "-" || value == "-stderr";
     set("log.console", to_console ? "true" : "false");
     set("log.file", to_console ? "false" : value);

@@ -14,7 +14,7 @@
 #include <utility>
 #include <vector>
 
-#include "broker/access/login/backend/server_socket.h"
+#include "broker/base/transport/server_socket.h"
 #include "broker/base/transport/tls_context.h"
 #include "broker/base/transport/transport.h"
 #include "broker/config/login_config.h"

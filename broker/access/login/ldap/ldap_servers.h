@@ -7,8 +7,8 @@
 #include <memory>
 #include <mutex>
 
-#include "broker/access/login/backend/server_socket.h"
 #include "broker/access/login/ldap/ldap_query.h"
+#include "broker/base/transport/server_socket.h"
 #include "broker/config/login_config.h"
 
 struct ldap;

@@ -1,6 +1,8 @@
 #pragma once
-// Connects to a backend's server, and waits for it, up to a deadline. For the threads of a
-// BackendRunner. Only the name look-up can take longer, as long as the system's resolver allows.
+// Connects to a server, and waits for it, up to a deadline. For threads that
+// may block. Only the name look-up can take longer, as long as the system's resolver allows.
+
+#include <sys/socket.h>
 
 #include <chrono>
 #include <cstdint>
@@ -15,7 +17,7 @@ using Deadline = std::chrono::steady_clock::time_point;
 
 // Tries the host's addresses in turn. The socket does not block.
 SetupResult<FileDescriptor> connect_to_server(const std::string& host, std::uint16_t port,
-                                              Deadline deadline);
+                                              Deadline deadline, int type = SOCK_STREAM);
 
 // Waits for poll()'s `events`, or for an error. Returns false at the deadline.
 bool wait_for_socket(int socket, short events, Deadline deadline);
