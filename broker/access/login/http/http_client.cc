@@ -22,7 +22,6 @@ namespace {
 namespace beast_http = boost::beast::http;
 
 constexpr std::chrono::seconds kLongestIdle{30};
-constexpr const char* kNoAnswerInTime = "no answer in time";
 
 std::string basic_authorization(const std::string& text) {
   namespace base64 = boost::beast::detail::base64;
@@ -39,22 +38,6 @@ std::string request_text(const HttpUrl& url, const std::optional<std::string>& b
   if (!body) return text + "\r\n";
   return text +
          fmt::format("Content-Type: {}\r\nContent-Length: {}\r\n\r\n{}", type, body->size(), *body);
-}
-
-// Repeats a step of the transport until it no longer asks to wait.
-template <typename Step>
-IoResult complete(Transport& transport, Deadline deadline, const Step& step) {
-  for (;;) {
-    if (Deadline::clock::now() >= deadline) return {IoStatus::kError, 0, kNoAnswerInTime};
-    IoResult result = step();
-    const bool reads = result.status == IoStatus::kWantRead;
-    if (!reads && result.status != IoStatus::kWantWrite) return result;
-    wait_for_socket(transport.fd(), reads ? POLLIN : POLLOUT, deadline);
-  }
-}
-
-SetupError error_of(const IoResult& result) {
-  return {result.error.empty() ? "the server has closed the connection" : result.error};
 }
 
 // One request and its reply on a connection.
