@@ -3,14 +3,26 @@
 import subprocess
 
 
-def certificate(folder, name, issuer=None, names="DNS:localhost"):
+def certificate(folder, name, issuer=None, names="DNS:localhost", crl_url=None):
     """Writes NAME.pem and NAME.key: an authority, or with `issuer` a certificate for the names."""
     signed = ["-CA", f"{issuer}.pem", "-CAkey", f"{issuer}.key", "-addext", "basicConstraints=CA:FALSE",
               "-addext", f"subjectAltName={names}"]
+    if crl_url:
+        signed += ["-addext", f"crlDistributionPoints=URI:{crl_url}"]
     authority = ["-addext", "keyUsage=critical,keyCertSign,cRLSign"]  # Python 3.13 trusts no authority without this.
     subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "2", "-subj", f"/CN={name}",
                     "-keyout", f"{name}.key", "-out", f"{name}.pem", *(signed if issuer else authority)],
                    cwd=folder, check=True, capture_output=True)
+
+
+def revocation_list(folder, issuer, *revoked):
+    """Returns the issuer's list in PEM."""
+    (folder / "index").write_text("")
+    (folder / "ca.conf").write_text("[ca]\ndefault_ca = ca\ndatabase = index\ndefault_md = sha256\n")
+    command = ["openssl", "ca", "-config", "ca.conf", "-cert", f"{issuer}.pem", "-keyfile", f"{issuer}.key"]
+    for name in revoked:
+        subprocess.run([*command, "-revoke", f"{name}.pem"], cwd=folder, check=True, capture_output=True)
+    return subprocess.run([*command, "-gencrl", "-crldays", "2"], cwd=folder, check=True, capture_output=True).stdout
 
 
 def tls_settings(folder):

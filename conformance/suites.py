@@ -92,6 +92,8 @@ SUITES = (
     Suite("access", "every route of the HTTP API as users of every tag", (("python3", "check.py"),), own_brokers=True),
     Suite("http_details", "details of the HTTP API that client suites rely on", (("python3", "check.py"),),
           own_brokers=True),
+    Suite("production", "revocation lists, the trust store, rules for passwords, log rotation and syslog",
+          (("python3", "check.py"),), own_brokers=True),
     Suite("transports", "the listeners of MQTT and STOMP: TLS, WebSockets and the PROXY protocol",
           ((*PYTHON, "check.py"),), INSTALL_PYTHON, ("requirements.txt",), ("python3:python3-venv",), own_brokers=True),
     Suite("rabbitmqadmin", "RabbitMQ's rabbitmqadmin against the HTTP API", (("python3", "check.py"),),

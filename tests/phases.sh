@@ -120,12 +120,12 @@ side_by_side() {
 
 # Real clients on real sockets, with each protocol and each transport.
 quick_suites() {
-  need_for_suites wire amqp10-messages transports stomp management http_details
+  need_for_suites wire amqp10-messages transports stomp management http_details production
   local result=0
   side_by_side 'conformance/run wire' 'python3 -B conformance/mqtt/check.py --quick' \
     'conformance/run stomp --script=--quick' || result=$?
   side_by_side 'conformance/run amqp10-messages transports' 'python3 -B conformance/streams/check.py --quick' \
-    'conformance/run management http_details' || result=$?
+    'conformance/run management http_details production' || result=$?
   return $result
 }
 
@@ -237,7 +237,7 @@ phase_mqtt() {
 
 phase_http() {
   use gate
-  suites management access http_details coneyctl
+  suites management access http_details coneyctl production
 }
 
 phase_stomp() {
