@@ -104,6 +104,11 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations: {summary: "Some queues have fewer replicas than configured."}
+      - alert: ConeyZoneVital
+        expr: max without (instance, pod, severity) (coney_finding{kind="zone_vital"})
+        for: 10m
+        labels: {severity: warning}
+        annotations: {summary: "Queues or the definitions would not survive the loss of {{ $labels.name }}."}
       - alert: ConeyReplicasDown
         expr: max without (instance, pod, severity) (coney_finding{kind="replicas_down"})
         for: 10m

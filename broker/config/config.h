@@ -101,6 +101,14 @@ struct ResourceLimit {
   bool operator==(const ResourceLimit&) const = default;
 };
 
+// Where replicas go. Each node tells the cluster its values; see topology/placement.h.
+struct PlacementConfig {
+  std::map<std::string, std::string> node_tags;
+  std::string zone_tag;
+  std::size_t quorum_replicas = 0;  // 0: not set.
+  bool operator==(const PlacementConfig&) const = default;
+};
+
 // The other nodes, and how they know each other.
 struct ClusterConfig {
   std::string secret;              // empty: there is no cluster
@@ -274,6 +282,8 @@ struct Config {
   StreamConfig stream;
 
   ClusterConfig cluster;
+  PlacementConfig placement;
+  std::map<std::string, std::string> cluster_tags;
   ManagementConfig management;
 
   log::LogConfig log;

@@ -90,8 +90,6 @@ constexpr std::string_view kKnown[] = {
     "cluster_partition_handling.pause_if_all_down.recover",
     "cluster_partition_handling.pause_if_all_down.nodes.$name",
     "cluster_keepalive_interval",
-    "cluster_tags.$tag",
-    "node_tags.$tag",
     "delegate_count",
     "inet_dist_listen_min",
     "inet_dist_listen_max",

@@ -86,7 +86,7 @@ std::optional<std::string> add_initial_definitions(const Config& config, Topolog
                                                    const TellImport& tell) {
   const bool has_files = !config.load_definitions.empty(),
              has_url = !config.definitions_url.empty();
-  auto failure = topology.import(missing_own_parameters(topology.catalog()));
+  auto failure = topology.import(missing_own_parameters(topology.catalog(), config));
   if (!failure && has_files) failure = import_files(config, topology, tell);
   if (!failure && has_url) failure = import_url(config, topology, tell);
   // As with RabbitMQ, a definitions file brings its own users and vhosts.

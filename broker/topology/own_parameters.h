@@ -4,6 +4,7 @@
 
 #include <string_view>
 
+#include "broker/config/config.h"
 #include "broker/topology/catalog.h"
 
 namespace coney {
@@ -12,7 +13,8 @@ namespace coney {
 inline constexpr std::string_view kClusterIdParameter = "internal_cluster_id";
 inline constexpr std::string_view kClusterTagsParameter = "cluster_tags";
 
-// Returns definitions with those of the two parameters that the catalog lacks.
-Definitions missing_own_parameters(const Catalog& catalog);
+// Returns definitions with those of the two parameters that the catalog lacks, and with the
+// configuration's tags and placement where the catalog differs.
+Definitions missing_own_parameters(const Catalog& catalog, const Config& config);
 
 }  // namespace coney

@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <array>
+#include <boost/container_hash/hash.hpp>
 #include <cassert>
 #include <functional>
 #include <span>
 
 #include "broker/model/policy/effective_value.h"
+#include "broker/topology/placement.h"
 
 namespace coney {
 namespace {
@@ -140,6 +142,41 @@ bool contains(const std::vector<MemberId>& nodes, MemberId member) {
                              [member](MemberId id) { return node_of(id) == node_of(member); });
 }
 
+// Orders the candidates for a queue's further replicas, so that each goes to a zone with the
+// fewest. A stopped node gets its zone's turn while the running replicas remain a majority of
+// `count`. REQUIRES: the best candidates come first.
+void spread_over_zones(const Catalog& catalog, const NodeStates& states, const QueueRecord& queue,
+                       StoredQueueId id, std::vector<MemberId> chosen, std::size_t count,
+                       std::vector<MemberId>& candidates) {
+  if (chosen.size() >= count) return;
+  std::string tag =
+      own_zone_tag(catalog, queue, parse_queue_type(queue.type).value_or(QueueType::kClassic));
+  if (tag.empty()) tag = configured_zone_tag(catalog);
+  if (tag.empty()) return;
+  Zones zones = zones_by(catalog, tag);
+  const auto is_stopped = [&](MemberId member) { return !runs(catalog, states, member); };
+  const auto rank = [&](MemberId member) {
+    const auto is_neighbour = [&](MemberId other) {
+      return zones[node_of(other)] == zones[node_of(member)];
+    };
+    const bool costs_majority =
+        is_stopped(member) &&
+        std::cmp_greater_equal(2 * (std::ranges::count_if(chosen, is_stopped) + 1), count);
+    // The last field shares the queues among the nodes of a zone.
+    const std::array key{static_cast<std::uint64_t>(id),
+                         static_cast<std::uint64_t>(node_of(member))};
+    return std::tuple(contains(chosen, member), costs_majority,
+                      std::ranges::count_if(chosen, is_neighbour), is_stopped(member),
+                      !is_stopped(member) && catalog.nodes().at(node_of(member))->drained,
+                      boost::hash_value(key));
+  };
+  for (auto next = candidates.begin(); next != candidates.end() && chosen.size() < count; ++next) {
+    if (!chosen.empty())
+      std::iter_swap(next, std::ranges::min_element(next, candidates.end(), {}, rank));
+    chosen.push_back(*next);
+  }
+}
+
 // Returns the current mirrors that may stay, in their order. If there are too many, mirrors on
 // nodes that are down are dropped first.
 std::vector<MemberId> staying_mirrors(const Catalog& catalog, const NodeStates& states,
@@ -147,6 +184,8 @@ std::vector<MemberId> staying_mirrors(const Catalog& catalog, const NodeStates& 
   std::vector<MemberId> best = queue.members;
   std::erase_if(best, [&allowed](MemberId member) { return !contains(allowed.nodes, member); });
   put_best_first(best, catalog, states);
+  if (best.size() > allowed.count)
+    spread_over_zones(catalog, states, *queue.record, queue.stored_id, {}, allowed.count, best);
   best.resize(std::min(best.size(), allowed.count));
   std::vector<MemberId> staying = queue.members;
   std::erase_if(staying, [&best](MemberId member) { return !contains(best, member); });
@@ -183,7 +222,9 @@ std::vector<MemberId> choose_members(const Catalog& catalog, NodeNumber self, co
   }
   std::vector<MemberId>& all = allowed.nodes;
   put_best_first(all, catalog, states);
+  spread_over_zones(catalog, states, record, queue.stored_id, {}, allowed.count, all);
   all.resize(std::min(all.size(), allowed.count));
+  put_best_first(all, catalog, states);
   // A queue that could not elect a leader begins with fewer replicas, and grows later.
   while (!all.empty() && !has_running_majority(catalog, states, all)) all.pop_back();
   if (is_balanced(record, policies, spreads_leaders) && !all.empty()) {
@@ -225,6 +266,7 @@ std::vector<MemberId> choose_mirrors(const Catalog& catalog, NodeNumber self,
   std::vector<MemberId> chosen = staying_mirrors(catalog, states, queue, allowed);
   if (queue.members.empty()) chosen.push_back(home->second->member);
   put_best_first(allowed.nodes, catalog, states);
+  spread_over_zones(catalog, states, record, queue.stored_id, chosen, allowed.count, allowed.nodes);
   for (const MemberId node : allowed.nodes) {
     if (chosen.size() < allowed.count && !contains(chosen, node)) chosen.push_back(node);
   }
@@ -261,7 +303,10 @@ std::size_t replicas_asked_for(const Catalog& catalog, const QueueRecord& queue,
   const PolicyMatch policies =
       vhost ? vhost->policies->match_queue(queue.name, type) : PolicyMatch{};
   const amqp::Value* size = asked_for(queue, policies, std::array{key});
-  return size ? as_many(size->as_integer().value_or(kUsual)) : kUsual;
+  if (size) return as_many(size->as_integer().value_or(kUsual));
+  const auto configured =
+      type == QueueType::kQuorum ? configured_quorum_replicas(catalog) : std::nullopt;
+  return as_many(static_cast<std::int64_t>(configured.value_or(kUsual)));
 }
 
 std::vector<MemberId> choose_replicas(const Catalog& catalog, const CatalogQueue& queue,
@@ -294,14 +339,18 @@ std::vector<MemberId> choose_replicas(const Catalog& catalog, const CatalogQueue
   std::erase_if(members, is_forgotten);
   const bool grows_freely = queue.members.empty() || queue.bootstrap_count != 0 ||
                             queue.settings->purpose == QueuePurpose::kState;
-  for (const MemberId node : in_turn(catalog, {}, queue.stored_id)) {
+  std::vector<MemberId> candidates = in_turn(catalog, {}, queue.stored_id);
+  std::erase_if(candidates, [&](MemberId node) {
+    return !states.runs(node_of(node)) || contains(members, node) ||
+           catalog.nodes().at(node_of(node))->drained;
+  });
+  spread_over_zones(catalog, states, *queue.record, queue.stored_id, members, asked, candidates);
+  for (const MemberId node : candidates) {
     if (members.size() >= asked) break;
-    const bool is_available = states.runs(node_of(node)) && !contains(members, node) &&
-                              !catalog.nodes().at(node_of(node))->drained;
     // Other queues wait until the newcomer has a link.
     const bool is_wanted =
         node_of(node) == newcomer ? !grows_freely : grows_freely || vacancies != 0;
-    if (!is_available || !is_wanted) continue;
+    if (!is_wanted) continue;
     members.push_back(node);
     vacancies -= vacancies != 0 ? 1 : 0;
   }

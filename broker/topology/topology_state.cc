@@ -4,6 +4,7 @@
 
 #include "broker/model/arguments/queue_traits.h"
 #include "broker/model/policy/effective_settings.h"
+#include "broker/topology/definitions/secret_parameters.h"
 #include "broker/topology/exchange_queues.h"
 #include "broker/topology/queue_members.h"
 
@@ -199,6 +200,8 @@ void TopologyState::place_replicas() {
   const bool is_review = std::exchange(reviews_replicas_, false);
   const NodeNumber newcomer = std::exchange(newcomer_, {});
   const bool nodes_changed = std::ranges::any_of(changes_, [](const Change& change) {
+    if (const auto* put = std::get_if<GlobalParameterPut>(&change))
+      return put->record->name.starts_with(kPlacementPrefix);
     return std::holds_alternative<NodePut>(change) || std::holds_alternative<NodeRemoved>(change);
   });
   if (!is_review && !nodes_changed && changed_policies_.empty()) return;

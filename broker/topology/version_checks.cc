@@ -1,6 +1,7 @@
 #include "broker/topology/version_checks.h"
 
 #include "broker/model/arguments/delivery_rules.h"
+#include "broker/topology/placement.h"
 
 namespace coney {
 
@@ -16,6 +17,7 @@ std::optional<std::string> refusal_of(const NodeVersions& versions,
 
 std::optional<std::string> check_versions(const NodeVersions& versions,
                                           const PolicyRecord& policy) {
+  if (policy.definition.find(kZoneTagKey)) return refusal_of(versions, std::string(kZoneTagKey));
   return refusal_of(versions, find_rule_key(policy.definition, "",
                                             policy.apply_to == PolicyTarget::kClassicQueues));
 }

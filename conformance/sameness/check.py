@@ -51,6 +51,7 @@ SETTINGS: dict[str, tuple[tuple[str, ...], tuple[str, ...], tuple[Any, ...]]] = 
     "max-length": (EVERY, BOTH, (0, 1, 3)),
     "max-length-bytes": (EVERY, BOTH, (2, 9)),
     "max-priority": (CLASSIC, ARGUMENT, (1, 5)),
+    "member-placement-tag": (EVERY, BOTH, ("zone",)),
     "message-ttl": (EVERY, BOTH, (0, NEVER)),
     "overflow": (EVERY, BOTH, ("drop-head", "reject-publish")),
     "queue-leader-locator": (EVERY, BOTH, ("balanced", "client-local")),

@@ -18,6 +18,17 @@ protocols:
   # stream.advertised_host in `config`.
   stream: {enabled: false, port: 5552}
 
+# Spreads the pods and the replicas of each queue over zones. A node learns its zone from this label of
+# its pod, which Kubernetes copies from the machine since version 1.35.
+zones:
+  enabled: false
+  label: topology.kubernetes.io/zone
+
+# Starts a new cluster from a backup. All pods mount the claim, and `path` is the backup's directory in it.
+restore:
+  claimName: ""
+  path: ""
+
 # Further lines of rabbitmq.conf.
 config: ""
 

@@ -51,6 +51,7 @@ constexpr Renaming kRenamedTerms[] = {
     {"log.file.count", "log.file.rotation.count"},
     {"log.file.compress", "log.file.rotation.compress"},
     {"log.syslog.enabled", "log.syslog"},
+    {"quorum_cluster_size", "quorum_queue.initial_cluster_size"},
     {"log.categories", "log"},
     {"log.console.enabled", "log.console"},
     {"log.file.file", "log.file"},

@@ -62,6 +62,33 @@ constexpr ConfigKey kClusterKeys[] = {
          [](Draft& d, const Name&, const Value& v) {
            d.config.cluster.size_hint = static_cast<std::size_t>(v.integer);
          }},
+    {.key = "node_tags.$tag",
+     .section = Section::kCluster,
+     .value = {.may_be_empty = true},
+     .help = "A label of this node, such as its [zone](replication.md#zones).",
+     .set = [](Draft& d, const Name& n,
+               const Value& v) { d.config.placement.node_tags[n] = v.text; }},
+    {.key = "cluster_tags.$tag",
+     .section = Section::kCluster,
+     .value = {.may_be_empty = true},
+     .help = "A label of the cluster. A node that has any replaces the global parameter "
+             "`cluster_tags` at its start.",
+     .set = [](Draft& d, const Name& n, const Value& v) { d.config.cluster_tags[n] = v.text; }},
+    {.key = "quorum_queue.member_placement_tag",
+     .section = Section::kCluster,
+     .help = "The node tag whose values are the zones for quorum queues, mirrored queues and "
+             "streams.",
+     .set = [](Draft& d, const Name&, const Value& v) { d.config.placement.zone_tag = v.text; }},
+    {.key = "quorum_queue.initial_cluster_size",
+     .section = Section::kCluster,
+     .value = {.type = Type::kInteger, .minimum = 1, .maximum = kInt32Max},
+     .help = "Number of replicas of a quorum queue without `x-quorum-initial-group-size`. The "
+             "highest value of all nodes counts, or 3 if none has one. Existing queues grow to"
+             " it, and do not shrink.",
+     .set =
+         [](Draft& d, const Name&, const Value& v) {
+           d.config.placement.quorum_replicas = static_cast<std::size_t>(v.integer);
+         }},
     {.key = "net_ticktime",
      .section = Section::kCluster,
      .value = {.type = Type::kInteger, .minimum = 1, .maximum = 2'000'000'000},

@@ -172,6 +172,7 @@ constexpr QueueArgumentRow kRows[] = {
     {"x-stream-initial-offset", kStream, initial_offset,
      integer<&QueueSettings::initial_offset>},
     {"x-initial-cluster-size", kStream, alone<check_positive>, nullptr},
+    {"x-member-placement-tag", kEvery, alone<check_text>, nullptr},
     {"x-queue-leader-locator", kEvery, leader_locator, nullptr},
     {"x-queue-master-locator", kClassic, anything, nullptr},
     {"x-quorum-initial-group-size", kQuorum, alone<check_positive>, nullptr},

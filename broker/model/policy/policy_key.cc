@@ -68,6 +68,10 @@ bool master_locator(const Value& v) {
   return is_one_of(v, {"min-masters", "client-local", "random"});
 }
 
+bool node_tag(const Value& v) {
+  return v.as_string() && !v.as_string()->empty();
+}
+
 bool retry_type(const Value& v) {
   return is_one_of(v, {"all", "failed", "returned", "disabled"});
 }
@@ -174,6 +178,8 @@ constexpr PolicyKey kKeys[] = {
      " is not a valid maximum length", smaller, smaller, "x-max-length"},
     {"max-length-bytes", kEvery, true, passes<check_non_negative>,
      " is not a valid maximum length in bytes", smaller, smaller, "x-max-length-bytes"},
+    {"member-placement-tag", kEvery, true, node_tag,
+     " is not the name of a node tag", second, second, "x-member-placement-tag"},
     {"message-ttl", kClassic | kQuorum, true, passes<check_non_negative>,
      " is not a valid message TTL", smaller, smaller, "x-message-ttl"},
     {"overflow", kClassic | kQuorum, true, overflow,

@@ -4,6 +4,8 @@
 // null void (V). On the way back a type that JSON lacks becomes the nearest that it has.
 
 #include <boost/json/fwd.hpp>
+#include <boost/json/object.hpp>
+#include <map>
 #include <string_view>
 
 #include "amqp/table.h"
@@ -24,5 +26,11 @@ boost::json::object table_to_shown_json(const amqp::Table& table);
 
 // The text with each byte that does not belong to well-formed UTF-8 replaced by U+FFFD.
 std::string json_text(std::string_view bytes);
+
+inline boost::json::object json_texts(const std::map<std::string, std::string>& texts) {
+  boost::json::object all;
+  for (const auto& [name, text] : texts) all[json_text(name)] = json_text(text);
+  return all;
+}
 
 }  // namespace coney

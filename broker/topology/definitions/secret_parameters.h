@@ -32,6 +32,9 @@ inline std::string stream_place_parameter(const std::string& vhost, const std::s
 // Each restore gives it a new random number. Clients may know a history that the backup lacks.
 inline constexpr std::string_view kHistoryParameter = "coney.restored_history";
 
+// See topology/placement.h.
+inline constexpr std::string_view kPlacementPrefix = "coney.placement.";
+
 // It changes all the time, so it causes no event and no entry of the audit log.
 inline bool is_progress_parameter(std::string_view name) {
   return name.starts_with(kStreamPlacePrefix);
@@ -39,7 +42,7 @@ inline bool is_progress_parameter(std::string_view name) {
 // No list and no export has it.
 inline bool is_hidden_parameter(std::string_view name) {
   return name.starts_with(kMoveParameter) || is_progress_parameter(name) ||
-         name == kHistoryParameter;
+         name == kHistoryParameter || name.starts_with(kPlacementPrefix);
 }
 
 inline bool is_secret_parameter(std::string_view name) {

@@ -8,6 +8,7 @@
 #include "mgmt-ui/features/findings/of_backups.h"
 #include "mgmt-ui/features/findings/of_queues.h"
 #include "mgmt-ui/features/findings/of_streams.h"
+#include "mgmt-ui/features/findings/of_zones.h"
 #include "mgmt-ui/features/findings/queue_watch.h"
 #include "mgmt-ui/features/findings/stream_watch.h"
 #include "mgmt-ui/features/findings/unroutable_routes.h"
@@ -270,7 +271,10 @@ class Inspection : public std::enable_shared_from_this<Inspection> {
     check_alert_targets(targets_, found);
     check_login_backends(logins_, now, found);
     check_backups(backups_, now, found);
-    if (replication_) check_replicas(*replication_, found);
+    if (replication_) {
+      check_replicas(*replication_, found);
+      check_zones(call_.catalog(), found);
+    }
     check_unroutable(unroutable_, now, found);
     for (const Vhost* vhost : call_.directory.vhosts()) {
       const std::string& name = vhost->record->name;

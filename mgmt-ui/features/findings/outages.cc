@@ -12,7 +12,7 @@ constexpr Millisecond kUntilReported = 5000, kUntilReconnected = 20'000;
 std::optional<Millisecond> grace_of_replicas(std::string_view kind) {
   if (kind == "no_majority") return 4000;
   if (kind == "replicas_lagging") return 20'000;
-  if (kind == "too_few_replicas") return 10'000;
+  if (kind == "too_few_replicas" || kind == "zone_vital") return 10'000;
   return std::nullopt;
 }
 

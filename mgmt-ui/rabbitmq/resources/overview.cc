@@ -1,6 +1,7 @@
 #include <boost/json.hpp>
 
 #include "broker/topology/cluster_name.h"
+#include "broker/topology/definitions/argument_json.h"
 #include "broker/topology/own_parameters.h"
 #include "mgmt-ui/http/listing/listing.h"
 #include "mgmt-ui/http/routing/forwarding.h"
@@ -41,7 +42,7 @@ json::object basics(const Call& call) {
       {"product_name", config.server_product},
       {"cluster_name", cluster_name(call.catalog(), call.config())},
       {"cluster_tags", cluster_tags(call.catalog())},
-      {"node_tags", json::object()},
+      {"node_tags", json_texts(config.placement.node_tags)},
       {"disable_stats", without_statistics(call)},
       {"default_queue_type", config.default_queue_type},
       {"is_op_policy_updating_enabled", true},

@@ -32,9 +32,19 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels: {{- include "coney.labels" . | nindent 14 }}
+        {{- if .Values.zones.enabled }}
+        - maxSkew: 1
+          topologyKey: {{ .Values.zones.label | quote }}
+          whenUnsatisfiable: DoNotSchedule
+          labelSelector:
+            matchLabels: {{- include "coney.labels" . | nindent 14 }}
+        {{- end }}
       containers:
         - name: coney
           image: {{ .Values.image | quote }}
+          {{- if .Values.restore.claimName }}
+          args: [coney, --restore, {{ printf "/backup/%s" .Values.restore.path | clean | quote }}]
+          {{- end }}
           securityContext:
             readOnlyRootFilesystem: true
             allowPrivilegeEscalation: false
@@ -60,6 +70,11 @@ spec:
               valueFrom: {secretKeyRef: {name: {{ .Values.secretName | quote }}, key: username}}
             - name: RABBITMQ_DEFAULT_PASS
               valueFrom: {secretKeyRef: {name: {{ .Values.secretName | quote }}, key: password}}
+            {{- if .Values.zones.enabled }}
+            - {name: CONEY_QUORUM_QUEUE_MEMBER_PLACEMENT_TAG, value: zone}
+            - name: CONEY_NODE_TAGS_ZONE
+              valueFrom: {fieldRef: {fieldPath: {{ printf "metadata.labels['%s']" .Values.zones.label | quote }}}}
+            {{- end }}
           readinessProbe:
             httpGet: {port: 15672, path: /api/health/checks/ready-to-serve-clients}
             periodSeconds: 5
@@ -73,9 +88,16 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/rabbitmq}
             - {name: config, mountPath: /etc/rabbitmq/conf.d/20-chart.conf, subPath: 20-chart.conf}
+            {{- if .Values.restore.claimName }}
+            - {name: backup, mountPath: /backup, readOnly: true}
+            {{- end }}
       volumes:
         - name: config
           configMap: {name: {{ .Release.Name }}-config}
+        {{- with .Values.restore.claimName }}
+        - name: backup
+          persistentVolumeClaim: {claimName: {{ . | quote }}, readOnly: true}
+        {{- end }}
   volumeClaimTemplates:
     - metadata:
         name: data

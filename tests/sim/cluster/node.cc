@@ -81,8 +81,9 @@ void Node::read_log(std::string_view line) {
 }
 
 int Node::main() {
-  const std::string text = fmt::format("{}nodename = {}\nshards = {}\ndata_dir = /data\n",
-                                       configuration_, name_, shards);
+  const std::string text =
+      fmt::format("{}nodename = {}\nshards = {}\ndata_dir = /data\nnode_tags.zone = {}\n",
+                  configuration_, name_, shards, name_.back() % 3);
   if (!restores.empty()) {
     const auto report = restore_backup(restores, load_config_text(text, {}).config);
     if (!report) violate(4, "a backup cannot be restored: {}", report.error().message);

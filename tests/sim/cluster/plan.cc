@@ -39,6 +39,7 @@ StorageOptions draw_storage(Dice& dice) {
 std::string draw_configuration(Dice& dice) {
   std::string text = "loopback_users = none\n";
   if (dice.one_in(4)) text += "queue_leader_locator = balanced\n";
+  if (dice.one_in(4)) text += "quorum_queue.member_placement_tag = zone\n";
   if (dice.one_in(2)) text += "connection_move_rate = 1\n";
   if (dice.one_in(10))
     text += "proxy_protocol = true\nproxy_protocol.trusted_sources = 10.0.0.0/8\n";

@@ -68,6 +68,7 @@ const Values& values_of(std::string_view key) {
       {"max-priority", numbers({1, 3})},
       {"message-ttl", numbers({0, 130, 2390})},
       {"overflow", words({"drop-head", "reject-publish", "reject-publish-dlx"})},
+      {"member-placement-tag", words({"zone", "rack"})},
       {"queue-leader-locator", words({"client-local", "balanced"})},
       {"queue-master-locator", words({"min-masters", "random"})},
       {"queue-mode", words({"lazy", "default"})},

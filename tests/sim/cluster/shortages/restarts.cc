@@ -21,6 +21,7 @@ void expect_findings(const World& world, const FindingKinds& wanted, bool may_be
       if (row.at("vhost") == "" || row.at("name").as_string().starts_with("plain."))
         kinds.emplace(row.at("kind").as_string());
     }
+    kinds.erase("zone_vital");        // Some of those queues name a tag that no node has.
     kinds.erase("too_few_replicas");  // Some of those queues ask for more than three.
     kinds.erase("clock_differs");     // The simulated clocks drift apart.
     // Another queue of the run may have most of its replicas on a node that is down.

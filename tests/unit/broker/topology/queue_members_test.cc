@@ -1,9 +1,11 @@
 #include "broker/topology/queue_members.h"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "broker/model/policy/effective_settings.h"
 #include "broker/topology/commands.h"
+#include "broker/topology/placement.h"
 
 namespace coney {
 namespace {
@@ -22,6 +24,16 @@ class QueueMembersTest : public testing::Test {
   void set_policy(amqp::Table definition) {
     catalog_.apply(PolicyPut{share(PolicyRecord{
         .vhost = "/", .name = "p", .pattern = ".*", .definition = std::move(definition)})});
+  }
+
+  // Each letter is the zone of a node.
+  void place_nodes(std::string_view zones, std::size_t replicas = 0) {
+    for (std::size_t n = 0; n != zones.size(); ++n) {
+      const PlacementConfig config{{{"zone", std::string(1, zones[n])}}, "zone", replicas};
+      for (const auto& record :
+           changed_placement(catalog_, "rabbit@" + std::to_string(n + 1), config))
+        catalog_.apply(GlobalParameterPut{share(record)});
+    }
   }
 
   // Numbers of the nodes.
@@ -80,6 +92,32 @@ class QueueMembersTest : public testing::Test {
   Catalog catalog_;
   NodeStates states_;
 };
+
+TEST_F(QueueMembersTest, EachZoneGetsAReplicaAndItsNodesShareTheQueues) {
+  place_nodes("aabbc");
+  int on_third = 0;
+  for (int id = 1; id <= 100; ++id) {
+    const std::vector<int> nodes = members(id % 2 ? "quorum" : "stream", {}, id);
+    EXPECT_THAT(nodes, testing::UnorderedElementsAre(2, testing::AnyOf(3, 4), 5));
+    on_third += static_cast<int>(std::ranges::count(nodes, 3));
+  }
+  EXPECT_NEAR(on_third, 50, 20);
+}
+
+TEST_F(QueueMembersTest, StoppedNodesKeepTheTurnsOfTheirZonesWhileAMajorityRuns) {
+  place_nodes("aaabc");
+  states_.set(NodeNumber{5}, NodeState::kAway);
+  EXPECT_THAT(members("quorum"), testing::ElementsAre(2, 4, 5));
+  states_.set(NodeNumber{4}, NodeState::kAway);
+  EXPECT_THAT(members("quorum"),
+              testing::ElementsAre(2, testing::AnyOf(1, 3), testing::AnyOf(4, 5)));
+}
+
+TEST_F(QueueMembersTest, TheConfiguredSizeIsForQuorumQueues) {
+  place_nodes("a", 5);
+  EXPECT_EQ(members("quorum").size(), 5U);
+  EXPECT_EQ(members("stream").size(), 3U);
+}
 
 TEST_F(QueueMembersTest, QuorumQueuesHaveThreeFromTheDeclaringNodeOn) {
   EXPECT_EQ(members("quorum", {}, 4), (std::vector{2, 1, 3}));
