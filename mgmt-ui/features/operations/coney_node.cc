@@ -51,6 +51,7 @@ Reply show_own_node(Call& call) {
                     {"rabbitmq_version", config.server_version},
                     {"product_name", "Coney"},
                     {"product_version", CONEY_VERSION},
+                    {"serves_mqtt", call.config().mqtt.is_on},
                     {"memory_high_watermark",
                      limit_to_json(call.services.live_settings().memory_high_watermark)}};
   if (call.caller.is_local) node["enabled_plugins_file"] = config.plugins_file;

@@ -1,169 +1,20 @@
-// The frame around the pages, and which address leads to which page.
+// The frame around the pages.
 
-import type { ComponentChildren } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { kIntervals, refreshAll, useInterval, useLive } from './api/live';
 import { AlarmBar } from './attention/alarm_bar';
 import { AttentionProvider, useAttention } from './attention/attention';
-import { Alerts } from './pages/alerts';
-import { type AuditFilter, AuditOfObject, AuditPage } from './pages/audit';
-import { Backups } from './pages/backups';
-import { ChannelPage, Channels } from './pages/channels';
-import { Configuration } from './pages/configuration';
-import { ConnectionPage, Connections } from './pages/connections';
-import { Consumers } from './pages/consumers';
-import { Definitions } from './pages/definitions';
-import { ExchangePage } from './pages/exchange';
-import { Exchanges } from './pages/exchanges';
-import { FailedMessages } from './pages/failed';
-import { HistoryPage } from './pages/history';
-import { Limits } from './pages/limits';
-import { Logins } from './pages/logins';
-import { Logs } from './pages/logs';
-import { Messages, MessagesPage } from './pages/messages';
-import { MovingIn } from './pages/moving_in';
-import { MqttClientPage, MqttClients } from './pages/mqtt_clients';
-import { NodePage, Nodes } from './pages/nodes';
-import { Now } from './pages/now';
-import { Overview } from './pages/overview';
-import { Parameters } from './pages/parameters';
-import { PastFindings } from './pages/past_findings';
-import { Policies } from './pages/policies';
-import { QueuePage } from './pages/queue';
-import { Queues } from './pages/queues';
-import { Retained } from './pages/retained';
-import { SearchPage } from './pages/search';
-import { Shovels } from './pages/shovels';
-import { Streams } from './pages/streams';
-import { Thresholds } from './pages/thresholds';
-import { UserPage } from './pages/user';
-import { Users } from './pages/users';
-import { VhostPage } from './pages/vhost';
-import { Vhosts } from './pages/vhosts';
-import { WatchPage } from './pages/watch';
-import { Watches } from './pages/watches';
+import { type AuditFilter, AuditOfObject } from './pages/audit';
+import { kEntries, kFirstPlace, type Place } from './places';
 import { link, type Route, useRoute } from './route/route';
 import { Login } from './session/login';
-import { isAdministrator, isMonitoring, isPolicymaker, logOut, type Permission, resume, setPermissions, useSession } from './session/session';
+import { logOut, type Permission, resume, setPermissions, useSession } from './session/session';
 import { useKeptFocus } from './ui/focus';
-import { AnsweringNode, ClusterName, NavGroup } from './ui/sidebar';
+import { AnsweringNode, ClusterName } from './ui/sidebar';
 import { Empty } from './ui/status';
 import { type Theme, useTheme } from './ui/theme';
 import { Toasts } from './ui/toast';
 import { plural } from './ui/value';
-
-interface Place {
-  id: string; // first segment of its address
-  label: string;
-  group: string;
-  allowed?: () => boolean;
-  page: (route: Route) => ComponentChildren;
-}
-
-const kFirstPlace = 'now';
-
-const kPlaces: Place[] = [
-  { id: 'now', label: 'Now', group: '', page: () => <Now /> },
-  { id: 'overview', label: 'Overview', group: '', page: () => <Overview /> },
-  { id: 'history', label: 'History', group: '', page: () => <HistoryPage /> },
-  { id: 'past-findings', label: 'Past findings', group: '', page: () => <PastFindings /> },
-  { id: 'audit', label: 'Audit log', group: '', page: () => <AuditPage /> },
-  {
-    id: 'connections',
-    label: 'Connections',
-    group: 'Clients',
-    page: ({ path }) => (path[1] ? <ConnectionPage key={path[1]} name={path[1]} /> : <Connections />),
-  },
-  {
-    id: 'channels',
-    label: 'Channels',
-    group: 'Clients',
-    page: ({ path }) => (path[1] ? <ChannelPage key={path[1]} name={path[1]} /> : <Channels />),
-  },
-  { id: 'consumers', label: 'Consumers', group: 'Clients', page: () => <Consumers /> },
-  {
-    id: 'mqtt',
-    label: 'MQTT clients',
-    group: 'Clients',
-    page: ({ path }) => (path[1] && path[2] ? <MqttClientPage key={path.join('/')} vhost={path[1]} id={path[2]} /> : <MqttClients />),
-  },
-  {
-    id: 'exchanges',
-    label: 'Exchanges',
-    group: 'Messages',
-    page: ({ path }) =>
-      path[1] && path[2] ? <ExchangePage key={path.join('/')} vhost={path[1]} name={path[2]} /> : <Exchanges />,
-  },
-  {
-    id: 'queues',
-    label: 'Queues',
-    group: 'Messages',
-    page: ({ path }) =>
-      path[1] && path[2] ? <QueuePage key={path.join('/')} vhost={path[1]} name={path[2]} /> : <Queues />,
-  },
-  { id: 'failed', label: 'Failed messages', group: 'Messages', page: ({ path }) => <FailedMessages key={path.join('/')} vhost={path[1]} queue={path[2]} /> },
-  {
-    id: 'streams',
-    label: 'Streams',
-    group: 'Messages',
-    page: ({ path }) =>
-      path[1] && path[2] ? <QueuePage key={path.join('/')} vhost={path[1]} name={path[2]} /> : <Streams />,
-  },
-  {
-    id: 'watch',
-    label: 'Watch live',
-    group: 'Messages',
-    page: ({ path }) => (path[1] && path[2] ? <WatchPage key={path.join('/')} vhost={path[1]} id={path[2]} /> : <Watches />),
-  },
-  {
-    id: 'messages',
-    label: 'Messages',
-    group: 'Messages',
-    page: ({ path }) =>
-      path[1] && path[2] ? <MessagesPage key={path.join('/')} vhost={path[1]} name={path[2]} /> : <Messages />,
-  },
-  { id: 'search', label: 'Search', group: 'Messages', page: () => <SearchPage /> },
-  { id: 'retained', label: 'Retained', group: 'Messages', page: () => <Retained /> },
-  { id: 'shovels', label: 'Shovels', group: 'Messages', allowed: isMonitoring, page: () => <Shovels /> },
-  {
-    id: 'nodes',
-    label: 'Nodes',
-    group: 'Server',
-    allowed: isMonitoring,
-    page: ({ path }) => (path[1] ? <NodePage key={path[1]} name={path[1]} /> : <Nodes />),
-  },
-  { id: 'backups', label: 'Backups', group: 'Server', allowed: isMonitoring, page: () => <Backups /> },
-  {
-    id: 'configuration',
-    label: 'Configuration',
-    group: 'Server',
-    allowed: isAdministrator,
-    page: () => <Configuration />,
-  },
-  { id: 'alerts', label: 'Alerts', group: 'Server', allowed: isAdministrator, page: () => <Alerts /> },
-  { id: 'logs', label: 'Logs', group: 'Server', allowed: isAdministrator, page: () => <Logs /> },
-  {
-    id: 'vhosts',
-    label: 'Virtual hosts',
-    group: 'Admin',
-    allowed: isMonitoring,
-    page: ({ path }) => (path[1] ? <VhostPage key={path[1]} name={path[1]} /> : <Vhosts />),
-  },
-  {
-    id: 'users',
-    label: 'Users',
-    group: 'Admin',
-    allowed: isAdministrator,
-    page: ({ path }) => (path[1] ? <UserPage key={path[1]} name={path[1]} /> : <Users />),
-  },
-  { id: 'logins', label: 'Logins', group: 'Admin', allowed: isMonitoring, page: () => <Logins /> },
-  { id: 'policies', label: 'Policies', group: 'Admin', allowed: isPolicymaker, page: () => <Policies /> },
-  { id: 'thresholds', label: 'Thresholds', group: 'Admin', allowed: isPolicymaker, page: () => <Thresholds /> },
-  { id: 'limits', label: 'Limits', group: 'Admin', allowed: isAdministrator, page: () => <Limits /> },
-  { id: 'parameters', label: 'Parameters', group: 'Admin', allowed: isPolicymaker, page: () => <Parameters /> },
-  { id: 'definitions', label: 'Definitions', group: 'Admin', allowed: isAdministrator, page: () => <Definitions /> },
-  { id: 'moving', label: 'Move in', group: 'Admin', allowed: isAdministrator, page: () => <MovingIn /> },
-];
 
 // The entries of the audit log that a page shows at its end.
 function auditOf({ path: [place, first, second], query }: Route): AuditFilter | undefined {
@@ -191,25 +42,37 @@ function NowCount() {
   );
 }
 
-function Navigation(props: { current: string; vhost: string | undefined; chosen: () => void }) {
-  const places = kPlaces.filter((place) => place.allowed?.() ?? true);
-  const groups = [...new Set(places.map((place) => place.group))];
-  const current = places.find((place) => place.id === props.current);
+function Navigation(props: { entries: Place[][]; current: Place[] | undefined; vhost: string | undefined; chosen: () => void }) {
+  const hasMqtt = useLive<{ serves_mqtt?: boolean }>('/coney/node').data?.serves_mqtt;
   return (
     <nav aria-label="Pages">
-      {groups.map((group) => (
-        <NavGroup key={group} name={group} current={current?.group === group ? current.id : undefined}>
-          {places
-            .filter((place) => place.group === group)
-            .map((place) => (
-              <li key={place.id}>
-                <a href={link([place.id], { vhost: props.vhost })} aria-current={place === current ? 'page' : undefined} onClick={props.chosen}>
-                  {place.label}
-                  {place.id === kFirstPlace && <NowCount />}
-                </a>
-              </li>
-            ))}
-        </NavGroup>
+      <ul class="entries">
+        {props.entries.map((entry) => {
+          const [first] = entry;
+          if (!first || (first.id === 'mqtt' && !hasMqtt && entry !== props.current)) return null;
+          return (
+            <li key={first.id}>
+              <a href={link([first.id], { vhost: props.vhost })} aria-current={entry === props.current || undefined} onClick={props.chosen}>
+                {first.label}
+                {first.id === kFirstPlace && <NowCount />}
+              </a>
+            </li>
+          );
+        })}
+      </ul>
+    </nav>
+  );
+}
+
+// The page of a single object has tabs of its own.
+function EntryTabs({ entry, current, route }: { entry: Place[]; current: Place; route: Route }) {
+  if (entry.length < 2 || route.path.length > 1) return null;
+  return (
+    <nav class="entry-tabs" aria-label="Tabs of this section">
+      {entry.map((place) => (
+        <a key={place.id} href={link([place.id], { vhost: route.query['vhost'] })} aria-current={place === current ? 'page' : undefined}>
+          {place.label}
+        </a>
       ))}
     </nav>
   );
@@ -251,7 +114,9 @@ function Frame(props: { user: string; tags: string[] }) {
   const route = useRoute();
   const [isOpen, setOpen] = useState(false);
   const main = useRef<HTMLElement>(null);
-  const place = kPlaces.find((one) => one.id === (route.path[0] ?? kFirstPlace) && (one.allowed?.() ?? true));
+  const entries = kEntries.map((all) => all.filter((one) => one.allowed?.() ?? true));
+  const place = entries.flat().find((one) => one.id === (route.path[0] ?? kFirstPlace));
+  const entry = place && entries.find((one) => one.includes(place));
   const where = route.path.slice(1).join(' / ');
   const isFirst = useRef(true);
   useEffect(() => {
@@ -291,7 +156,7 @@ function Frame(props: { user: string; tags: string[] }) {
             <ClusterName />
           </div>
           <div class="side">
-            <Navigation current={place?.id ?? ''} vhost={route.query['vhost']} chosen={leaveMenu} />
+            <Navigation entries={entries} current={entry} vhost={route.query['vhost']} chosen={leaveMenu} />
             <Preferences />
             <AnsweringNode />
             <div class="me">
@@ -307,6 +172,7 @@ function Frame(props: { user: string; tags: string[] }) {
         </aside>
         <main ref={main} id="main" tabIndex={-1}>
           <AlarmBar />
+          {place && entry && <EntryTabs entry={entry} current={place} route={route} />}
           {place ? place.page(route) : <Empty>This page does not exist, or you do not have access to it.</Empty>}
           {place && auditOf(route) && <AuditOfObject key={route.path.join('/')} filter={auditOf(route)!} />}
         </main>

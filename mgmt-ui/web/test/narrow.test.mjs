@@ -1,7 +1,6 @@
 // 360 pixels wide, and without a mouse.
 import assert from 'node:assert/strict';
 import { open, settled } from './support/browser.mjs';
-import { until } from './support/broker.mjs';
 import { pageTest } from './support/suite.mjs';
 
 const kPhone = { context: { viewport: { width: 360, height: 740 } } };
@@ -35,17 +34,12 @@ pageTest('the menu opens and leads somewhere', kPhone, async (page) => {
   assert.equal(await pages.isVisible(), false);
 });
 
-pageTest('a folded group of the menu stays so until one of its pages is opened, whose link is then in sight', { context: { viewport: { width: 1024, height: 500 } } }, async (page, broker) => {
+pageTest('the whole menu fits a laptop, and an address opens its tab', { context: { viewport: { width: 1366, height: 640 } } }, async (page, broker) => {
   const pages = page.getByRole('navigation', { name: 'Pages' });
-  await pages.getByRole('button', { name: 'Admin' }).click();
-  await page.reload();
-  await pages.getByRole('button', { name: 'Admin', expanded: false }).waitFor();
-  assert.equal(await pages.getByRole('link', { name: 'Move in' }).count(), 0);
   await open(page, broker, 'moving');
-  await until('the link is in sight', async () => {
-    const [link, menu] = [await pages.getByRole('link', { name: 'Move in' }).boundingBox(), await pages.boundingBox()];
-    return link.y + link.height <= menu.y + menu.height;
-  });
+  await pages.locator('[aria-current]', { hasText: 'Shovels' }).waitFor();
+  await page.locator('main [aria-current=page]', { hasText: 'Move in' }).waitFor();
+  assert.equal(await pages.evaluate((menu) => menu.scrollHeight <= menu.clientHeight), true);
 });
 
 pageTest('the keyboard is enough', {}, async (page, broker) => {

@@ -91,9 +91,15 @@ for (const tag of ['monitoring', 'management', 'policymaker', 'administrator']) 
     const pages = page.getByRole('navigation', { name: 'Pages' });
     const asked = [];
     page.on('response', (answer) => answer.status() >= 400 && asked.push(answer.url()));
+    const offered = [];
+    for (const entry of await pages.getByRole('link').all()) {
+      await entry.click();
+      await entry.and(page.locator('[aria-current]')).waitFor();
+      offered.push(await entry.textContent(), ...(await page.locator('.entry-tabs a').allTextContents()));
+    }
     for (const [place, title] of Object.entries(kTitles)) {
       const isOpen = kOpened[tag].includes(place);
-      assert.equal(await pages.getByRole('link', { name: title, exact: true }).count(), isOpen ? 1 : 0, title);
+      assert.equal(offered.includes(title), isOpen, title);
       if (isOpen) continue;
       await open(page, broker, place);
       await page.getByText('This page does not exist, or you do not have access to it.').waitFor();
