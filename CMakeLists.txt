@@ -13,6 +13,7 @@ set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 option(CONEY_TESTS "Build the tests" ON)
 option(CONEY_DASHBOARD "Build the dashboard into the broker, with Node.js and npm" ON)
 option(CONEY_FUZZ "Build the libFuzzer targets (clang only)" OFF)
+option(CONEY_HARDENING "Build a release with a stack protector, fortified sources and full RELRO" ON)
 option(CONEY_MIMALLOC "Link the broker with mimalloc" ON)
 set(CONEY_SANITIZE "" CACHE STRING "Value for -fsanitize=, empty for none")
 

@@ -25,6 +25,10 @@ target_compile_definitions(coney_options INTERFACE
   BOOST_ASIO_NO_DEPRECATED BOOST_ASIO_SEPARATE_COMPILATION
   CONEY_VERSION="${coney_version}")
 target_link_libraries(coney_options INTERFACE Threads::Threads Boost::headers)
+if(CONEY_HARDENING AND CMAKE_BUILD_TYPE STREQUAL "Release")
+  add_compile_options(-fstack-protector-strong -fstack-clash-protection -U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=2 -fPIE)
+  add_link_options(-pie LINKER:-z,relro,-z,now,-z,noexecstack)
+endif()
 if(CONEY_SANITIZE)
   # Left to itself UBSan prints what it finds and lets the test pass.
   target_compile_options(coney_options INTERFACE -fsanitize=${CONEY_SANITIZE} -fno-sanitize-recover=all

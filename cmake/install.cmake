@@ -1,4 +1,4 @@
-# `cmake --install build/release` and the Debian package (./dev package).
+# `cmake --install build/release` and the files of a release (packaging/release.py).
 include(GNUInstallDirs)
 
 if(NOT TARGET coney)
@@ -27,7 +27,7 @@ install(FILES packaging/coney.service DESTINATION /lib/systemd/system)
 set(coney_doc_dir ${CMAKE_INSTALL_DATAROOTDIR}/doc/coney)
 install(DIRECTORY docs DESTINATION ${coney_doc_dir})
 foreach(file
-    README.md CHANGELOG.md CONTRIBUTING.md LICENSE NOTICE packaging/alerts.yml
+    README.md CHANGELOG.md CONTRIBUTING.md LICENSE NOTICE SECURITY.md packaging/alerts.yml
     amqp/README.md broker/README.md broker/protocols/amqp10/README.md
     conformance/README.md conformance/expected_failures.toml mgmt-ui/README.md
     persistence/README.md persistence/FORMAT.md protocols/README.md
@@ -49,24 +49,3 @@ install(FILES ${PROJECT_BINARY_DIR}/coney.1.gz DESTINATION ${CMAKE_INSTALL_MANDI
 
 # The package takes what is built; building all, tests included, is not its business.
 set(CMAKE_SKIP_INSTALL_ALL_DEPENDENCY ON)
-set(CPACK_GENERATOR DEB)
-set(CPACK_PACKAGE_NAME coney)
-# Debian sorts 0.3.0~dev before 0.3.0, so the release upgrades a development build.
-string(REPLACE "-" "~" CPACK_DEBIAN_PACKAGE_VERSION ${coney_version})
-set(CPACK_PACKAGE_VENDOR "The Coney authors")
-set(CPACK_PACKAGE_CONTACT "Coney maintainers <maintainers@coney.invalid>")
-set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "${PROJECT_DESCRIPTION}")
-set(CPACK_PACKAGING_INSTALL_PREFIX /usr)
-set(CPACK_STRIP_FILES ON)
-set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
-set(CPACK_DEBIAN_PACKAGE_SECTION net)
-set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
-set(CPACK_DEBIAN_PACKAGE_DEPENDS adduser)
-set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
-file(WRITE ${PROJECT_BINARY_DIR}/debian/conffiles "/etc/coney/coney.conf\n/etc/logrotate.d/coney\n")
-set(CPACK_DEBIAN_PACKAGE_CONTROL_EXTRA
-  ${PROJECT_SOURCE_DIR}/packaging/postinst
-  ${PROJECT_SOURCE_DIR}/packaging/prerm
-  ${PROJECT_SOURCE_DIR}/packaging/postrm
-  ${PROJECT_BINARY_DIR}/debian/conffiles)
-include(CPack)

@@ -173,10 +173,25 @@ need_for_suites() {
   need $packages
 }
 
-# Debian has no Helm, so it comes from conda-forge unless it is installed.
-need_helm() {
-  PATH=$PATH:$PWD/build/packages/helm/bin
-  ! command -v helm >/dev/null || return 0
-  command -v micromamba >/dev/null || { echo "dev: install helm or micromamba" >&2 && return 1; }
-  micromamba create --yes --quiet --prefix "$PWD/build/packages/helm" -c conda-forge kubernetes-helm
+# need_from_conda PROGRAM PACKAGE: for a program that Debian lacks, unless it is installed.
+need_from_conda() {
+  PATH=$PATH:$PWD/build/packages/$1/bin
+  ! command -v "$1" >/dev/null || return 0
+  command -v micromamba >/dev/null || { echo "dev: install $1 or micromamba" >&2 && return 1; }
+  micromamba create --yes --quiet --prefix "$PWD/build/packages/$1" -c conda-forge "$2"
+}
+
+# Unpacks Debian's arm64 libraries into build/packages/arm64. Some cannot be installed beside the system's own.
+need_arm64_libraries() {
+  need mmdebstrap qemu-user
+  local root=build/packages/arm64 libraries
+  [ ! -d $root ] || return 0
+  libraries=$(printf '%s\n' "${build_packages[@]}" libboost{-json,-url,-context}1.81-dev libstdc++-12-dev | grep -e -dev$)
+  rm -rf $root.download
+  mkdir -p build/packages
+  mmdebstrap --variant=extract --architectures=arm64 --skip=check/qemu --include="$libraries libraft-dev/bookworm-backports" \
+    bookworm $root.download "deb http://deb.debian.org/debian bookworm"{,-backports}" main"
+  local link
+  find $root.download -lname '/*' | while read -r link; do ln -sfnr "$root.download$(readlink "$link")" "$link"; done
+  mv $root.download $root
 }

@@ -1,11 +1,25 @@
 # Coney in place of RabbitMQ's image: the same variables, files, volume and ports.
 #
-#   ./dev package
 #   docker build -t coney -f packaging/Dockerfile .
 #   docker run -p 5672:5672 -p 15672:15672 -e RABBITMQ_DEFAULT_USER=me -e RABBITMQ_DEFAULT_PASS=secret coney
-FROM debian:bookworm-slim
-RUN --mount=type=bind,target=/source \
-    /source/packaging/image-setup "$(ls /source/build/release/coney_*.deb)"
+#
+# That compiles the broker. With --build-arg PACKAGE=prebuilt, it takes the package of `./dev package` instead.
+ARG BASE=debian:bookworm-slim
+ARG PACKAGE=compiled
+
+FROM $BASE AS compiled
+COPY . /source
+RUN /source/dev package --plain && mkdir /package && cp /source/build/release/coney_*.deb /package
+
+FROM $BASE AS prebuilt
+COPY build/release/coney_*.deb /package/
+
+FROM $PACKAGE AS package
+COPY packaging/image-setup packaging/docker-entrypoint.sh /package/
+
+FROM $BASE
+RUN --mount=type=bind,from=package,source=/package,target=/package \
+    /package/image-setup /package/coney_*.deb
 
 # RabbitMQ's places: /etc/rabbitmq/rabbitmq.conf, conf.d/*.conf beside it, and the volume.
 ENV RABBITMQ_CONFIG_FILE=/etc/rabbitmq \

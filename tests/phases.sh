@@ -54,6 +54,7 @@ further_phases=(
   "tsan            unit and integration tests under ThreadSanitizer"
   "nodes-tsan      some multi-node suites and the logins under ThreadSanitizer"
   "pods            the container image under the operator's layout, the Helm chart and Compose"
+  "arm64           the storage tests, the golden files and all protocols, cross-compiled and under QEMU"
   "optimised       suites of all protocols, and kills, against the broker of the package"
 )
 # These run side by side.
@@ -410,11 +411,29 @@ phase_upgrade() {
 }
 
 phase_pods() {
-  need debootstrap iproute2
-  need_helm
-  rm -f build/release/coney_*.deb
+  need buildah debootstrap iproute2
+  need_from_conda helm kubernetes-helm
+  need_from_conda actionlint actionlint
+  actionlint .github/workflows/*.yml
   package
   with_python_of nodes conformance/pods/check.py build/release/coney_*.deb
+}
+
+phase_arm64() {
+  need_arm64_libraries
+  use arm64 coney_persistence_tests
+  local emulated=$PWD/build/arm64/emulated program
+  mkdir -p "$emulated"
+  for program in "$PWD"/build/arm64/bin/*; do
+    printf '#!/bin/bash\nexec qemu-aarch64 -L %q %q "$@"\n' "$PWD/build/packages/arm64" "$program" |
+      install /dev/stdin "$emulated/${program##*/}"
+  done
+  "$emulated/coney_persistence_tests" --gtest_brief=1
+  export CONEY_BINARY=$emulated/coney
+  suites golden pika amqp10-messages
+  suites stomp --script=--quick
+  python3 -B conformance/mqtt/check.py --quick
+  python3 -B conformance/streams/check.py --quick
 }
 
 phase_optimised() {

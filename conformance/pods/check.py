@@ -162,6 +162,22 @@ def earlier_volume():
             run(name, {}, expect_message)
 
 
+@check("the archive and the package have their checksums, and run on bare Debian 12 and 13")
+def bare_systems():
+    subprocess.run(["sha256sum", "--check", "--quiet", "SHA256SUMS"], cwd=package.parent, check=True)
+    trial = "coney --data-dir /data & for words in await_startup list_users stop; do coneyctl --data-dir /data $words; done"
+    for release in "bookworm", "trixie":
+        with tempfile.TemporaryDirectory() as folder:
+            root = pathlib.Path(folder, "root")
+            image.copy_bare_system(release, root)
+            inside = ["unshare", "--net", "--pid", "--fork", f"--root={root}", "--mount-proc", "sh", "-ec"]
+            image.run("tar", "-xf", *package.parent.glob("coney-*.tar.gz"), "-C", root / "opt", "--strip-components=1")
+            assert "guest" in image.run(*inside, f"PATH=/opt/bin; {trial}")
+            image.run("cp", package, root / "coney.deb")
+            image.run("chroot", root, "sh", "-ec", "apt-get update; apt-get install -y --no-install-recommends /coney.deb")
+            assert "guest" in image.run(*inside, trial)
+
+
 @check("the package has every file that its manual links to")
 def manual():
     with tempfile.TemporaryDirectory() as root:

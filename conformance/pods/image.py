@@ -1,15 +1,12 @@
-"""Builds the file system of the container image as packaging/Dockerfile does, without a container engine."""
+"""Builds packaging/Dockerfile with Buildah, which needs no daemon and no registry."""
 
 import dataclasses
 import json
 import pathlib
-import re
 import shutil
 import subprocess
 
 from conformance.broker import ROOT
-
-_BASE = ROOT / "build" / "packages" / "bookworm"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -20,37 +17,47 @@ class Image:
     command: list[str]
 
 
-def _run(*words: str | pathlib.Path) -> None:
+def run(*words: str | pathlib.Path) -> str:
     done = subprocess.run(words, check=False, capture_output=True, text=True)
     if done.returncode != 0:
         raise RuntimeError(f"{' '.join(map(str, words))}:\n{done.stdout[-2000:]}{done.stderr[-2000:]}")
+    return done.stdout.strip()
 
 
-def _base() -> pathlib.Path:
+def copy_bare_system(release: str, root: pathlib.Path) -> None:
     """Debian's slim image is made in the same way. It is kept between runs."""
-    if not _BASE.is_dir():
-        unfinished = _BASE.with_suffix(".download")
+    kept = ROOT / "build/packages" / release
+    if not kept.is_dir():
+        unfinished = kept.with_suffix(".download")
         shutil.rmtree(unfinished, ignore_errors=True)
         unfinished.mkdir(parents=True)
-        _run("unshare", "--mount", "debootstrap", "--variant=minbase", "bookworm", unfinished)
-        unfinished.rename(_BASE)
-    return _BASE
-
-
-def build(package: pathlib.Path, root: pathlib.Path) -> Image:
-    _run("cp", "--archive", _base(), root)
-    source = root / "source"
-    shutil.copytree(ROOT / "packaging", source / "packaging")
-    shutil.copy(package, source)
+        run("unshare", "--mount", "debootstrap", "--variant=minbase", release, unfinished)
+        unfinished.rename(kept)
+    run("cp", "--archive", kept, root)
     for name in ("etc/resolv.conf", "etc/hosts"):
         shutil.copyfile(f"/{name}", root / name)
-    _run("chroot", root, "/source/packaging/image-setup", f"/source/{package.name}")
-    shutil.rmtree(source)
+
+
+def build(package: pathlib.Path, folder: pathlib.Path) -> Image:
+    def buildah(*words: str | pathlib.Path) -> str:
+        return run("env", "BUILDAH_ISOLATION=chroot", "buildah", "--storage-driver=vfs", f"--root={folder}/storage",
+                   f"--runroot={folder}/run", *words)
+
+    context = folder / "context"
+    shutil.copytree(ROOT / "packaging", context / "packaging")
+    shutil.copy(ROOT / ".dockerignore", context)
+    (context / "build/release").mkdir(parents=True)
+    shutil.copy(package, context / "build/release")
+    copy_bare_system("bookworm", folder / "bare")
+    base = buildah("from", "scratch")
+    buildah("add", base, folder / "bare", "/")
+    buildah("config", "--env", "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", base)
+    buildah("commit", "--rm", base, "localhost/bare")
+    buildah("build", "--pull-never", "--build-arg=BASE=localhost/bare", "--build-arg=PACKAGE=prebuilt", "--tag=coney",
+            "--file", context / "packaging/Dockerfile", context)
+
+    root = pathlib.Path(buildah("mount", buildah("from", "--pull-never", "localhost/coney")))
     # From here on, names are looked up only in the hosts file of the test.
     (root / "etc/nsswitch.conf").write_text("hosts: files\n")
-
-    text = (ROOT / "packaging" / "Dockerfile").read_text().replace("\\\n", "")
-    lines = dict(re.findall(r"^([A-Z]+) (.*)$", text, re.MULTILINE))
-    environment = dict(word.split("=") for word in lines["ENV"].split())
-    return Image(root, {"PATH": "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", **environment},
-                 json.loads(lines["ENTRYPOINT"]), json.loads(lines["CMD"]))
+    config = json.loads(buildah("inspect", "--type=image", "localhost/coney"))["OCIv1"]["config"]
+    return Image(root, dict(word.split("=", 1) for word in config["Env"]), config["Entrypoint"], config["Cmd"])
