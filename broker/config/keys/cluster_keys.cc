@@ -65,7 +65,7 @@ constexpr ConfigKey kClusterKeys[] = {
     {.key = "node_tags.$tag",
      .section = Section::kCluster,
      .value = {.may_be_empty = true},
-     .help = "A label of this node, such as its [zone](replication.md#zones).",
+     .help = "A label of this node, such as its [zone](zones.md).",
      .set = [](Draft& d, const Name& n,
                const Value& v) { d.config.placement.node_tags[n] = v.text; }},
     {.key = "cluster_tags.$tag",
