@@ -160,7 +160,7 @@ std::span<const ConfigKey> cluster_keys() {
         {.prefix = "cluster.ssl_options.",
          .section = Section::kCluster,
          .like = "ssl_options.",
-         .whose = "the links between nodes; if one node uses TLS, every node needs a certificate",
+         .whose = "the links between nodes; if one node has one, every node needs a certificate",
          .coneys_own = true});
     return rows;
   }();

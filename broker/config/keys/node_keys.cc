@@ -95,7 +95,7 @@ constexpr ConfigKey kNodeKeys[] = {
          "operating system, so it survives a crash of the broker, but a crash of the machine may "
          "lose the messages confirmed in the last 100 ms or so. `none`: before it is written, so "
          "either kind of crash may lose the most recently confirmed messages. The same applies to "
-         "acknowledgements and tx.commit. A clean shutdown loses nothing in any mode.",
+         "tx.commit. A clean shutdown loses nothing in any mode.",
      .coneys_own = true,
      .set = [](Draft& d, const Name&,
                const Value& v) { d.config.durability = static_cast<Durability>(v.choice); }},
