@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "broker/topology/placement.h"
+#include "mgmt-ui/features/findings/words.h"
 
 namespace coney::management::findings {
 
@@ -40,7 +41,7 @@ class ZoneRisks {
                         : fmt::format("Too much depends on the {} {}", tag, zone),
            .reason = fmt::format("Without these nodes, {}{} would have no majority.",
                                  risk.has_definitions ? "the definitions and " : "",
-                                 amount(static_cast<double>(risk.queues), "queue")),
+                                 plural(static_cast<double>(risk.queues), "queue")),
            .fix = risk.has_definitions ? "Set node_tags on every node, and spread the nodes evenly "
                                          "over at least three zones."
                                        : "Move a replica of each queue to another zone, with "
