@@ -96,6 +96,34 @@ def waiting():
     expect(take_all(channel, "later", acks=True), ["b0!", "b1!"])
 
 
+@check("a consumer without acknowledgements takes a burst of one group before a length limit drops any")
+def burst():
+    await_view(EVERY_NODE)
+    channel, got = channel_of(cluster.nodes[0]), []
+    channel.queue_declare("burst", durable=True, arguments=QUORUM | GROUPS | {"x-max-length": 2})
+    channel.basic_consume("burst", lambda *delivery: got.append(delivery[3].decode()), auto_ack=True)
+    channel.tx_select()
+    for name in BLOCKED[:50]:
+        channel.basic_publish("", "burst", name, pika.BasicProperties(headers={"account": "a"}))
+    channel.tx_commit()
+    until("the last message", lambda: channel.connection.process_data_events() or "a49" in got)
+    expect(got, BLOCKED[:50])
+
+
+@check("a requeued message stays in front of a higher priority of its group under a new leader")
+def priority():
+    await_view(EVERY_NODE)
+    channel = channel_of(cluster.nodes[0])
+    channel.queue_declare("ranked", durable=True, arguments=QUORUM | GROUPS)
+    channel.confirm_delivery()
+    publish(channel, "ranked", ["a0"])
+    expect(take_all(channel, "ranked"), ["a0"])
+    channel.basic_reject(1)
+    channel.basic_publish("", "ranked", "a1", pika.BasicProperties(priority=9, headers={"account": "a"}))
+    coneyctl("transfer_leadership", "ranked", cluster.name_of(1))
+    expect(take_all(channel, "ranked", acks=True), ["a0!", "a1"])
+
+
 @check("a policy for retries reaches classic queues only if it says so, and senseless rules are refused")
 def settings():
     retries = '"delayed-retry-type": "all", "delayed-retry-min": 100'

@@ -36,6 +36,7 @@ void ConsumerTable::add(const ConsumerKey& key, const ConsumerOptions& options,
     consumers_[index].link = link;
     set_link_room(index, link.left());
   } else {
+    no_ack_count_ += options.no_ack ? 1 : 0;
     const bool is_unlimited = options.no_ack || options.prefetch == 0;
     consumers_[index].room = is_unlimited ? kEndlessRoom : options.prefetch;
   }
@@ -53,6 +54,7 @@ bool ConsumerTable::cancel(Index index) {
     --link_count_;
     set_link_room(index, 0);
   }
+  no_ack_count_ -= consumer.options.no_ack ? 1 : 0;
   consumer.alive = false;
   alive_.erase(consumer.key);
   if (consumer.unacked == 0) release(index);
@@ -88,7 +90,7 @@ void ConsumerTable::clear() {
   alive_.clear();
   rings_.clear();
   active_ = kNobody;
-  link_credit_ = link_count_ = 0;
+  link_credit_ = link_count_ = no_ack_count_ = 0;
   exclusive_ = false;
 }
 

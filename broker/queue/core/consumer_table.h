@@ -86,6 +86,7 @@ class ConsumerTable {
   bool grant(Index index, const LinkGrant& grant);
   LinkNotice answer(Index index, std::uint64_t available);
   // The number of consumers with link credit, and the sum of the credit that they have left.
+  bool is_none_acknowledging() const { return no_ack_count_ != 0 && no_ack_count_ == count(); }
   std::uint32_t link_count() const { return link_count_; }
   std::uint64_t link_credit() const { return link_credit_; }
   // Whether the consumer has to wait because of the rule of a single active consumer.
@@ -163,7 +164,7 @@ class ConsumerTable {
   std::map<std::int32_t, Ring, std::greater<>> rings_;  // by priority, highest first
   std::uint64_t subscriptions_ = 0;                     // so far
   std::uint64_t link_credit_ = 0;
-  std::uint32_t link_count_ = 0;
+  std::uint32_t link_count_ = 0, no_ack_count_ = 0;
   Index active_ = kNobody;
   const Sharing sharing_;
   bool exclusive_ = false;

@@ -16,7 +16,9 @@ MessageSorter::MessageSorter(LaneSet& lanes, QueueSink& sink, OrderRules rules, 
   using State = MessageLane::State;
   lanes_.for_each([this](QueueLevel level, MessageLane& lane) {
     lane.begin_parking();
-    progress_[level] = {.unsorted = lane.parking()->parked, .taken_end = lane.next_fresh()};
+    progress_[level] = {.unsorted = lane.parking()->parked,
+                        .taken_end = lane.next_fresh(),
+                        .first_end = lane.end()};
     if (!rules_.group_by) return;
     for (auto at = lane.next_resident(0); at < lane.next_fresh(); at = lane.next_resident(at + 1)) {
       const MessageLane::Entry& entry = *lane.find(at);
@@ -46,15 +48,21 @@ void MessageSorter::sort(std::uint64_t now) {
   count_out();
   order_.advance(now, [this](QueuePosition position) {
     progress_[level_of(position)].unsorted.insert(place_of(position));
+    progress_[level_of(position)].due.insert(place_of(position));
   });
-  behind_.reset();
+  behind_ = unread_ = std::nullopt;
   is_full_ = false;
   std::uint64_t parked_below = lanes_.parked_count();
   lanes_.for_each([&](QueueLevel level, MessageLane& lane) {
     lane.begin_parking();
     parked_below -= lane.parked_count();
     if (lane.parked_count() + lane.fresh_count() == 0) return;
-    if (!sort_lane(level, lane, parked_below != 0) && !behind_) behind_ = level;
+    if (sort_lane(level, lane, parked_below != 0)) return;
+    if (!behind_) behind_ = level;
+    const Progress& progress = progress_[level];
+    if (rules_.group_by && rules_.group_max_unacked > 0 &&
+        std::min(progress.unsorted.first(), lane.next_fresh()) < progress.first_end)
+      unread_ = level;
   });
   looks_at_all_ = looks_at_all_ && behind_;
 }
@@ -76,17 +84,22 @@ bool MessageSorter::sort_lane(QueueLevel level, MessageLane& lane, bool takes_fr
   park_claimed(lane, progress);
   while (!unsorted.empty() || ((takes_fresh || sorts_all()) && lane.fresh_count() != 0)) {
     is_full_ = !sink_.has_room_for_order(order_.memory());
-    if (is_full_) return false;
-    const std::optional<QueuePosition> place =
-        unsorted.empty() ? lane.park_next() : unsorted.first();
+    // A full order still takes one due message at a time, or it would never become smaller.
+    if (is_full_ && (progress.due.empty() || order_.next())) return false;
+    const std::optional<QueuePosition> place = is_full_           ? progress.due.first()
+                                               : unsorted.empty() ? lane.park_next()
+                                                                  : unsorted.first();
+    is_full_ = false;
     if (!place) return false;
     if (!lane.want(*place)) {
       unsorted.insert(*place);
       return false;
     }
     unsorted.erase(*place);
-    const Message& message = *lane.find(*place)->message;
-    order_.add(at_level(level, *place), {key_of(message), due_time(message)});
+    progress.due.erase(*place);
+    const MessageLane::Entry& entry = *lane.find(*place);
+    order_.add(at_level(level, *place),
+               {key_of(*entry.message), due_time(*entry.message), entry.counts().acquired != 0});
   }
   return true;
 }
@@ -95,7 +108,9 @@ bool MessageSorter::sort_lane(QueueLevel level, MessageLane& lane, bool takes_fr
 
 std::optional<QueuePosition> MessageSorter::next() {
   const std::optional<QueuePosition> position = has_counted() ? order_.next() : std::nullopt;
-  return position && (is_full_ || behind_ <= level_of(*position)) ? position : std::nullopt;
+  if (!position || is_full_) return position;
+  const QueueLevel level = level_of(*position);
+  return behind_ <= level && unread_.value_or(level) >= level ? position : std::nullopt;
 }
 
 MessageLane::Entry* MessageSorter::take(QueuePosition position) {
@@ -117,7 +132,10 @@ MessageLane::Entry* MessageSorter::take(QueuePosition position) {
 bool MessageSorter::holds_back(MessageLane& lane) {
   QueuePosition place = lane.peek();
   const QueuePosition position = lanes_.position(lane, place);
-  const std::uint64_t due = due_time(*lane.find(place)->message);
+  const Message& message = *lane.find(place)->message;
+  // It may have been offered to consumers without acknowledgements.
+  if (!order_.is_out(position)) order_.hold(position, key_of(message), sink_.uptime());
+  const std::uint64_t due = due_time(message);
   if (due == 0 && !order_.must_yield(position)) return false;
   MessageLane::Entry& entry = lane.take(place);
   lane.park(place, entry);
@@ -125,14 +143,26 @@ bool MessageSorter::holds_back(MessageLane& lane) {
   return true;
 }
 
+// Without groups, a quorum queue delivers returned messages before all others.
+bool MessageSorter::takes_back(MessageLane& lane, QueuePosition place, MessageLane::Entry& entry) {
+  const QueuePosition position = lanes_.position(lane, place);
+  if (is_quorum_ ? !rules_.group_by : !rules_.are_set()) return false;
+  if (uncounted_.contains(position)) return false;
+  lane.park(place, entry);
+  order_.requeue(position);
+  return true;
+}
+
 void MessageSorter::forget(QueuePosition position, const Message* content) {
   if (order_.release(position) || uncounted_.erase(position)) return;
-  if (!progress_[level_of(position)].unsorted.erase(place_of(position)))
+  Progress& progress = progress_[level_of(position)];
+  progress.due.erase(place_of(position));
+  if (!progress.unsorted.erase(place_of(position)))
     order_.remove(position, content ? key_of(*content) : "");
 }
 
 void MessageSorter::forget_parked() {
-  for (auto& [level, progress] : progress_) progress.unsorted = {};
+  for (auto& [level, progress] : progress_) progress.unsorted = progress.due = {};
   order_.remove_all_queued();
 }
 
@@ -144,12 +174,13 @@ QueuePosition MessageSorter::end_of_rivals(QueuePosition position) {
 
 // ---- uncommitted publishes ----
 
-void MessageSorter::expect(const Message& message, std::uint64_t earlier) {
+void MessageSorter::expect(const Message& message, std::uint64_t earlier, bool closes_group) {
   unhindered_of(earlier);
   const std::string_view key = key_of(message);
   const auto known = unhindered_by_key_.find(key);
   const std::uint64_t ahead = known == unhindered_by_key_.end() ? 0 : known->second;
-  if (due_time(message) != 0 || ahead >= order_.room_in(key)) return void(expected_.emplace_back());
+  if (due_time(message) != 0 || (closes_group && ahead >= order_.room_in(key)))
+    return void(expected_.emplace_back());
   ++unhindered_by_key_[*expected_.emplace_back(key)];
   ++unhindered_;
 }

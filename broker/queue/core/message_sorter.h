@@ -40,6 +40,9 @@ class MessageSorter {
   MessageLane::Entry* take(QueuePosition position);
   // Parks the lane's next returned message if it may not be delivered. REQUIRES: lane.has_next()
   bool holds_back(MessageLane& lane);
+  // Lets a message that a client has given back wait for its group's turn. Returns false if the
+  // lane has to take it instead.
+  bool takes_back(MessageLane& lane, QueuePosition place, MessageLane::Entry& entry);
   // The message has left, or is dead. `content` may be null.
   void forget(QueuePosition position, const Message* content);
   void forget_parked();
@@ -53,7 +56,7 @@ class MessageSorter {
 
   // ---- publishes that a replicated queue has accepted, and not committed yet ----
   // `earlier` is the number of those in front of this one.
-  void expect(const Message& message, std::uint64_t earlier);
+  void expect(const Message& message, std::uint64_t earlier, bool closes_group);
   // How many of the last `count` will wait neither for their groups nor for their times.
   std::uint64_t unhindered_of(std::uint64_t count);
 
@@ -65,7 +68,9 @@ class MessageSorter {
  private:
   struct Progress {
     PositionBits unsorted;  // Places of parked messages that the order lacks.
+    PositionBits due{};     // Those of them whose time has come.
     QueuePosition claims_end = 0, taken_end = 0;
+    QueuePosition first_end = 0;  // The lane's end when the sorting began.
   };
 
   bool sorts_all() const {
@@ -84,6 +89,8 @@ class MessageSorter {
   std::map<QueueLevel, Progress> progress_;
   PositionBits uncounted_;            // Messages that are out, and that the order lacks.
   std::optional<QueueLevel> behind_;  // The highest lane that is not sorted to its end.
+  // The lowest lane that may still hold an unsorted message that keeps its group closed.
+  std::optional<QueueLevel> unread_;
   std::uint64_t now_ = 0;
   std::string key_buffer_;
   std::deque<std::optional<std::string>> expected_;  // The keys of the unhindered ones.

@@ -270,8 +270,11 @@ bool QueueCore::offer_next() {
   const Candidate next = choice_.next_to_offer();
   if (!next) return false;
   if (is_too_old(next)) return let_die(next, DeathReason::kExpired);
-  if (Entry* entry = choice_.sorter()->take(lanes_.position(*next.lane, next.place)))
+  const QueuePosition position = lanes_.position(*next.lane, next.place);
+  if (Entry* entry = choice_.sorter()->take(position)) {
     choice_.offer(next, *entry);
+    if (!deliveries_close_groups()) choice_.sorter()->order().release(position);
+  }
   return true;
 }
 
@@ -460,7 +463,7 @@ void QueueCore::requeue(QueuePosition first, std::uint64_t count, Return how, bo
 void QueueCore::schedule(QueuePosition position, Return how, std::uint64_t delay) {
   for_each_unacked(position, 1, [=, this](MessageLane& lane, QueuePosition place, Entry& entry) {
     if (!survives_return(lane, place, entry, how)) return;
-    if (delay == 0) return lanes_.make_ready(lane, place, entry);
+    if (delay == 0) return make_ready(lane, place, entry);
     set_delayed(entry);
     retries_.schedule(position, delay);
   });
@@ -522,10 +525,16 @@ bool QueueCore::survives_return(MessageLane& lane, QueuePosition place, Entry& e
   return !too_often;
 }
 
+void QueueCore::make_ready(MessageLane& lane, QueuePosition place, Entry& entry) {
+  MessageSorter* const sorter = choice_.sorter();
+  if (!sorter || !entry.redelivered() || !sorter->takes_back(lane, place, entry))
+    lanes_.make_ready(lane, place, entry);
+}
+
 void QueueCore::give_back(MessageLane& lane, QueuePosition place, Entry& entry, Return how) {
   if (!survives_return(lane, place, entry, how)) return;
   const std::uint64_t delay = delay_of(entry, how);
-  if (delay == 0) return lanes_.make_ready(lane, place, entry);
+  if (delay == 0) return make_ready(lane, place, entry);
   set_delayed(entry);
   retries_.add(lanes_.position(lane, place), delay);
 }

@@ -117,6 +117,7 @@ class QueueCore final : private LaneOwner {
     return (!paused_ && consumers_.has_listed(INT32_MIN)) ||
            (limit_.drops_head() && limit_.is_exceeded_by(length(), ready_bytes()));
   }
+  bool deliveries_close_groups() const { return !consumers_.is_none_acknowledging(); }
   // Hollow messages have died, and wait for their contents.
   bool has_dying() const { return !dying_.empty(); }
   // Nothing is ready, and a consumer has room whose priority is not below 0, as that of a
@@ -299,6 +300,7 @@ class QueueCore final : private LaneOwner {
   bool consumers_await_disk();
   std::uint64_t beyond_credit(std::uint64_t count) const;
   bool drop_paged();
+  void make_ready(MessageLane& lane, QueuePosition place, Entry& entry);
   void shorten();
   void shorten_after_return();
   void drop_what_may_not_stay();

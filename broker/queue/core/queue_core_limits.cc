@@ -207,7 +207,7 @@ void QueueCore::try_delayed_again() {
     MessageLane& lane = *lanes_.find(level_of(position));
     Entry& entry = *lane.find(place_of(position));
     delayed_bytes_ -= entry.message->body().size();
-    lanes_.make_ready(lane, place_of(position), entry);
+    make_ready(lane, place_of(position), entry);
   }
   serve_again();
 }
@@ -230,9 +230,14 @@ void QueueCore::shorten() {
 void QueueCore::shorten_after_return() {
   for (shorten(); limit_.drops_head() && !idle_ && !is_measuring(); shorten()) {
     MessageLane* const lane = lanes_.next_returned();
-    const bool is_head = lane && (choice_.sorter() || lane->ready_count() == ready_count());
-    if (!is_head || !limit_.is_exceeded_by(length(), ready_bytes()) ||
-        !let_die({lane, lane->peek()}, DeathReason::kMaxLength))
+    Candidate head;
+    if (choice_.sorter()) {
+      head = choice_.oldest();
+    } else if (lane && lane->ready_count() == ready_count()) {
+      head = {lane, lane->peek()};
+    }
+    if (!head || !head.lane->find(head.place) || !limit_.is_exceeded_by(length(), ready_bytes()) ||
+        !let_die(head, DeathReason::kMaxLength))
       return;
   }
 }

@@ -30,11 +30,16 @@ void DeliveryOrder::Group::push(QueuePosition position) {
   (level < highest ? extra->lower[level] : line).push(position);
 }
 
+bool DeliveryOrder::Group::has_level(QueueLevel level) const {
+  return (!line.empty() && level_of(line.front()) == level) ||
+         (extra && extra->lower.contains(level));
+}
+
 std::optional<QueuePosition> DeliveryOrder::front(Id id) const {
   if (id == kKeyless)
     return keyless_.empty() ? std::nullopt : std::optional(rank_of(keyless_.first()));
   const Group& group = groups_[id];
-  if (group.has_put_back()) return rank_of(*group.extra->put_back.begin());
+  if (group.has_put_back()) return rank_of(group.extra->put_back.begin()->first);
   return group.line.empty() ? std::nullopt : std::optional(group.line.front());
 }
 
@@ -47,6 +52,12 @@ void DeliveryOrder::pop(Id id) {
   group.line.pop();
   if (group.line.empty() && extra && !extra->lower.empty())
     group.line = std::move(extra->lower.extract(std::prev(extra->lower.end())).mapped());
+}
+
+void DeliveryOrder::push_front(Id id, QueuePosition position, std::uint64_t since) {
+  Group& group = groups_[id];
+  if (!group.extra) group.extra = std::make_unique<Extra>();
+  lined_ += group.extra->put_back.emplace(rank_of(position), since).second ? 1 : 0;
 }
 
 DeliveryOrder::Id DeliveryOrder::find_or_make(std::string_view key) {
@@ -154,8 +165,13 @@ void DeliveryOrder::add(QueuePosition position, Label label) {
     return update(kKeyless);
   }
   const Id id = find_or_make(label.key);
-  groups_[id].push(position);
-  ++lined_;
+  if (Group& group = groups_[id]; label.was_out && limit_ != UINT64_MAX && !group.has_put_back() &&
+                                  !group.has_level(level_of(position))) {
+    push_front(id, position);
+  } else {
+    group.push(position);
+    ++lined_;
+  }
   note_name(id, label.key);
   if (front(id) == position) update(id);
 }
@@ -210,6 +226,7 @@ void DeliveryOrder::wake(QueuePosition position) {
 void DeliveryOrder::take(QueuePosition position, std::uint64_t now) {
   const Id id = rings_.at(level_of(position));
   assert(front(id) == position);
+  if (groups_[id].has_put_back()) now = std::min(now, groups_[id].extra->put_back.begin()->second);
   pop(id);
   if (id != kKeyless && out_.try_emplace(position, Out{id, now}).second) ++groups_[id].out;
   unlist(id);
@@ -241,18 +258,23 @@ bool DeliveryOrder::must_yield(QueuePosition position) const {
   if (found == out_.end()) return false;
   const Group& group = groups_[found->second.group];
   return group.out > limit_ ||
-         (group.has_put_back() && *group.extra->put_back.begin() < rank_of(position));
+         (group.has_put_back() && group.extra->put_back.begin()->first < rank_of(position));
 }
 
 void DeliveryOrder::put_back(QueuePosition position, Label label) {
   if (label.key.empty()) return add(position, label);
   if (!waits_outside(position, label)) {
     const Id id = find_or_make(label.key);
-    Group& group = groups_[id];
-    if (!group.extra) group.extra = std::make_unique<Extra>();
-    lined_ += group.extra->put_back.insert(rank_of(position)).second ? 1 : 0;
+    push_front(id, position);
     update(id);
   }
+  release(position);
+}
+
+void DeliveryOrder::requeue(QueuePosition position) {
+  const auto found = out_.find(position);
+  if (found == out_.end()) return add(position, {});
+  push_front(found->second.group, position, found->second.since);
   release(position);
 }
 

@@ -33,6 +33,7 @@ class DeliveryOrder {
   struct Label {
     std::string_view key;   // Is empty if the message has no group.
     std::uint64_t due = 0;  // Is 0 if the message need not wait.
+    bool was_out = false;   // It has kept its group closed for higher priorities.
   };
   struct GroupFacts {
     std::string key;  // Among many groups, it is known only for the larger ones.
@@ -71,6 +72,9 @@ class DeliveryOrder {
   bool must_yield(QueuePosition position) const;
   // The message is queued again, in front of those of its group that were never out.
   void put_back(QueuePosition position, Label label);
+  // The same for a message that a client has given back. It goes on counting as out since its first
+  // take(). REQUIRES: is_out(), or it has no key.
+  void requeue(QueuePosition position);
 
   // How many more messages with this key could be out at once, behind those that the group has.
   std::uint64_t room_in(std::string_view key) const;
@@ -87,7 +91,7 @@ class DeliveryOrder {
   // What few groups need.
   struct Extra {
     std::map<QueueLevel, NumberQueue> lower;  // The lines of lower priorities. None is empty.
-    std::set<std::uint64_t> put_back;         // Ranks.
+    std::map<std::uint64_t, std::uint64_t> put_back;  // By rank: Out::since, or UINT64_MAX.
   };
   struct Group {
     Hash hash = 0;
@@ -102,6 +106,7 @@ class DeliveryOrder {
     bool has_put_back() const { return extra && !extra->put_back.empty(); }
     std::uint64_t size() const;
     void push(QueuePosition position);
+    bool has_level(QueueLevel level) const;
   };
   // Hashes and compares the members of index_.
   struct ByHash {
@@ -124,6 +129,7 @@ class DeliveryOrder {
   void note_name(Id id, std::string_view key);
   std::optional<QueuePosition> front(Id id) const;
   void pop(Id id);
+  void push_front(Id id, QueuePosition position, std::uint64_t since = UINT64_MAX);
   void update(Id id);
   void wake(QueuePosition position);
   void list(Id id, QueueLevel level);

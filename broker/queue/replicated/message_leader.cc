@@ -51,7 +51,7 @@ MessageLeader::Judgement MessageLeader::judge(const PublishRequest& publish) {
   const bool takes_room = !queue_.core().will_expire_on_arrival(judgement.level, judgement.facts);
   if (MessageSorter* sorter = queue_.core().choice().sorter();
       sorter && takes_room && queue_.core().settings().overflow != Overflow::kDropHead)
-    sorter->expect(*message, uncommitted_.count());
+    sorter->expect(*message, uncommitted_.count(), queue_.core().deliveries_close_groups());
   judged_ = {0, std::move(message), takes_room, publish.facts.is_transferred};
   return judgement;
 }

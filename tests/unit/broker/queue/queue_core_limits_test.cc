@@ -667,6 +667,15 @@ TEST(QueueCoreGroups, StoredMessageIsDeliveredOnceTheLogHasItsAnnouncement) {
   EXPECT_EQ(queue.core.lanes().lowest().ordered_end(), 0u);
 }
 
+TEST(QueueCoreGroups, RequeuedMessageLeadsItsGroupAndWaitsForItsTurn) {
+  World queue(grouped_by_type());
+  publish_grouped(queue, {"a0", "a1", "b0"});
+  queue.consume(1, 1);
+  queue.core.requeue(0, 1, Return::kGivenBack);
+  queue.core.acknowledge(2, 1);
+  EXPECT_EQ(queue.take_log(), (Log{"1:a0", "1:b0", "1:a0!"}));
+}
+
 TEST(QueueCoreRate, ConsumersAndGetShareItAndAPauseSavesNothingUp) {
   World queue({.delivery_interval = 100'000'000});
   publish_grouped(queue, {"a", "b", "c", "d"});
