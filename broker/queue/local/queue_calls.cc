@@ -172,6 +172,7 @@ QueueAnswer QueueCalls::answer(const PurgeCall&) {
 
 QueueAnswer QueueCalls::answer(const DeleteCall& call) {
   QueueAnswer answer = counts();
+  answer.messages += queue_.core().choice().waiting_count();
   if (call.if_empty && (queue_.core().length() != 0 || queue_.has_unsent_letters())) {
     answer.status = QueueStatus::kNotEmpty;
   } else if (call.if_unused && answer.consumers != 0) {

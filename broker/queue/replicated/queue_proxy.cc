@@ -359,7 +359,8 @@ bool QueueProxy::behind() const {
   if (leads_here()) return local_.queue()->behind();
   if (local_.settings().type == QueueType::kStream) return false;
   const QueueGauges& gauges = statistics_.gauges;
-  return gauges.messages_ready > Backlog::kBehindFrom && gauges.consumers != 0;
+  return gauges.messages_ready > Backlog::kBehindFrom && gauges.consumers != 0 &&
+         gauges.delivery.empty();
 }
 
 void QueueProxy::settle(QueuePosition first, std::uint64_t count, Settlement settlement,

@@ -209,16 +209,18 @@ json::object row_of(const Call& call, const ComparedQueue& queue) {
   const Vhost* vhost = call.directory.find_vhost(queue.vhost);
   const CatalogQueue* own = vhost ? vhost->find_queue(queue.name) : nullptr;
   const QueueStats* stats = own ? call.services.statistics().tables().find(own->id) : nullptr;
-  return {{"vhost", queue.vhost},
-          {"name", queue.name},
-          {"type", queue.type},
-          {"at_start", queue.at_start},
-          {"at_rabbitmq", queue.at_rabbitmq},
-          {"at_coney",
-           stats ? stats->gauges.messages_ready + stats->gauges.messages_unacknowledged : 0},
-          {"state", kStates.at(static_cast<std::size_t>(queue.state))},
-          {"reason", queue.reason},
-          {"publishers_wait", is_held(call, queue.vhost, queue.name)}};
+  return {
+      {"vhost", queue.vhost},
+      {"name", queue.name},
+      {"type", queue.type},
+      {"at_start", queue.at_start},
+      {"at_rabbitmq", queue.at_rabbitmq},
+      {"at_coney", stats ? stats->gauges.messages_ready + stats->gauges.messages_unacknowledged +
+                               stats->gauges.messages_delayed
+                         : 0},
+      {"state", kStates.at(static_cast<std::size_t>(queue.state))},
+      {"reason", queue.reason},
+      {"publishers_wait", is_held(call, queue.vhost, queue.name)}};
 }
 
 Answer answer_of(const Call& call, const MoveOrder& order, const Comparison& result) {
