@@ -165,7 +165,7 @@ def earlier_volume():
 @check("the archive and the package have their checksums, and run on bare Debian 12 and 13")
 def bare_systems():
     subprocess.run(["sha256sum", "--check", "--quiet", "SHA256SUMS"], cwd=package.parent, check=True)
-    trial = "coney --data-dir /data & for words in await_startup list_users stop; do coneyctl --data-dir /data $words; done"
+    trial = "coney --data-dir /d & for each in await_startup list_users stop; do coneyctl --data-dir /d $each; done"
     for release in "bookworm", "trixie":
         with tempfile.TemporaryDirectory() as folder:
             root = pathlib.Path(folder, "root")
@@ -174,7 +174,8 @@ def bare_systems():
             image.run("tar", "-xf", *package.parent.glob("coney-*.tar.gz"), "-C", root / "opt", "--strip-components=1")
             assert "guest" in image.run(*inside, f"PATH=/opt/bin; {trial}")
             image.run("cp", package, root / "coney.deb")
-            image.run("chroot", root, "sh", "-ec", "apt-get update; apt-get install -y --no-install-recommends /coney.deb")
+            image.run("chroot", root, "sh", "-ec",
+                      "apt-get update; apt-get install -y --no-install-recommends /coney.deb")
             assert "guest" in image.run(*inside, trial)
 
 

@@ -1,4 +1,4 @@
-"""What groups and delivery times cost: load B with 10,000 groups, a million groups, and ten million waiting messages."""
+"""What groups and delivery times cost: load B with 10,000 groups, a million groups and ten million waiting messages."""
 
 import argparse
 import json

@@ -13,6 +13,5 @@ pageTest('a queue shows a blocked group with its holder, and what is due when', 
   await open(page, broker, 'queues/%2F/jobs');
   await row(page, 'Message groups', blocked.account).getByRole('link').waitFor();
   await page.getByText(/^Due by /).waitFor();
-  await page.screenshot({ path: '/tmp/l/delivery.png', fullPage: true });
   holder.end();
 });

@@ -81,6 +81,7 @@ void Consumer::check_offset(std::int64_t offset, MessageId id) {
 
 std::vector<MessageId> Consumer::unsettled_messages() const {
   std::vector<MessageId> ids;
+  ids.reserve(unsettled_.size());
   for (const auto& [tag, id] : unsettled_) ids.push_back(id);
   return ids;
 }
