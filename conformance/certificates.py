@@ -15,10 +15,11 @@ def certificate(folder, name, issuer=None, names="DNS:localhost", crl_url=None):
                    cwd=folder, check=True, capture_output=True)
 
 
-def revocation_list(folder, issuer, *revoked):
+def revocation_list(folder, issuer, *revoked, is_delta=False):
     """Returns the issuer's list in PEM."""
     (folder / "index").write_text("")
-    (folder / "ca.conf").write_text("[ca]\ndefault_ca = ca\ndatabase = index\ndefault_md = sha256\n")
+    delta = "crl_extensions = delta\n[delta]\n2.5.29.27 = critical,ASN1:INTEGER:1\n" if is_delta else ""
+    (folder / "ca.conf").write_text("[ca]\ndefault_ca = ca\ndatabase = index\ndefault_md = sha256\n" + delta)
     command = ["openssl", "ca", "-config", "ca.conf", "-cert", f"{issuer}.pem", "-keyfile", f"{issuer}.key"]
     for name in revoked:
         subprocess.run([*command, "-revoke", f"{name}.pem"], cwd=folder, check=True, capture_output=True)

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "broker/base/log/log.h"
+#include "broker/base/transport/revocation_lists.h"
 #include "broker/config/tls_options.h"
 #include "broker/protocols/amqp091/make_connection.h"
 #include "broker/server/acceptor.h"
@@ -77,6 +78,8 @@ void ClientListeners::drop_credentials() {
 
 // Shared credentials are reloaded for their first listener, and are unchanged for the others.
 void ClientListeners::reload_credentials() {
+  for (const std::string& warning : take_download_warnings())
+    log::warning(log::Category::kConnection, "{}", warning);
   for (const Port& port : ports_) {
     if (!port.credentials) continue;
     const TlsReloadResult result = port.credentials->reload_if_changed();

@@ -56,6 +56,10 @@ def authority():
         yield Authority(pathlib.Path(folder))
 
 
+def await_line(broker, text):
+    until(text, lambda: text in broker.log.read_text())
+
+
 def der_of(pem):
     return base64.b64decode(pem.split(b"-----")[2])
 
@@ -73,19 +77,48 @@ def lists_in_directory():
             until("the next list", lambda: ca.admitted("client", "server") == ["client"], 0.2)
 
 
+@check("a revocation holds despite a delta list, the trust store, a stray file and damage to its own file")
+def lasting_revocations():
+    with authority() as ca, tempfile.TemporaryDirectory() as trusted:
+        for name, issuer in ("late", "ca"), ("maker", None), ("kept", "maker"), ("lost", "maker"):
+            certificate(ca.folder, name, issuer)
+        for name in "kept", "lost":
+            shutil.copy(ca.folder / f"{name}.pem", trusted)
+        lists = revocation_list(ca.folder, "maker", "lost"), revocation_list(ca.folder, "ca", "client")
+        ca.publish("both.crl", b"".join(map(der_of, lists)))
+        ca.publish("update.lock", b"")
+        with Broker(settings=[*ca.settings, "ssl_options.crl_check = true", "ssl_options.crl_sources.1 = dir",
+                              f"ssl_options.crl_sources.1.path = {ca.store}",
+                              f"trust_store.directory = {trusted}"]) as broker:
+            expect(ca.admitted("client", "late", "kept", "lost"), ["late", "kept"])
+            ca.publish("both.crl", b"<html>503</html>")
+            ca.publish("a-delta.crl", revocation_list(ca.folder, "ca", "late", is_delta=True))
+            until("the delta list", lambda: not ca.admits("late"), 0.2)
+            expect(ca.admitted("client", "server", "kept", "lost"), ["server", "kept"])
+            await_line(broker, "both.crl: it has no revocation list; its earlier content")
+
+
 @check("advanced.config has lists downloaded from the certificates' URLs")
 def downloaded_lists():
-    terms = "[{rabbit, [{ssl_options, [{crl_check, peer}, {crl_cache, {ssl_crl_cache, {internal, [{http, 5000}]}}}]}]}]."
-    with authority() as ca:
+    terms = """[{rabbit, [{ssl_options, [{crl_check, peer},
+                                         {crl_cache, {ssl_crl_cache, {internal, [{http, 600000}]}}}]}]}]."""
+    with authority() as ca, socket.create_server(("127.0.0.1", 0)) as silent:
         handler = functools.partial(http.server.SimpleHTTPRequestHandler, directory=ca.store)
         server = http.server.HTTPServer(("127.0.0.1", 0), handler)
         threading.Thread(target=server.serve_forever, daemon=True).start()
         for name in "good", "stolen":
             certificate(ca.folder, name, "ca", crl_url=f"http://127.0.0.1:{server.server_port}/ca.crl")
         ca.publish("ca.crl", der_of(revocation_list(ca.folder, "ca", "stolen")))
-        with Broker(settings=ca.settings, advanced=terms):
+        ca.publish("text", revocation_list(ca.folder, "ca"))
+        port = server.server_port
+        for name, at in ("text", port), ("absent", port), ("stalled", silent.getsockname()[1]):
+            certificate(ca.folder, name, "ca", crl_url=f"http://ann:secret@127.0.0.1:{at}/{name}")
+        with Broker(settings=ca.settings, advanced=terms) as broker:
             until("the download", lambda: ca.admits("good"), 0.2)
-            expect(ca.admitted("stolen", "client"), [])
+            until("the download in PEM", lambda: ca.admits("text"), 0.2)
+            expect(ca.admitted("stolen", "client", "absent", "stalled"), [])
+            await_line(broker, f"cannot download the revocation list http://127.0.0.1:{port}/absent: ")
+            broker.restart_cleanly()  # The stalled download must not delay the exit.
         server.shutdown()
 
 
@@ -94,12 +127,13 @@ def trust_store():
     with authority() as ca:
         for name, issuer in ("own", None), ("maker", None), ("listed", "maker"), ("sibling", "maker"):
             certificate(ca.folder, name, issuer)
-        shutil.copy(ca.folder / "listed.pem", ca.store)
+        ca.publish("listed.pem", (ca.folder / "listed.pem").read_bytes() + (ca.folder / "sibling.pem").read_bytes())
         ca.publish("notes.txt", b"no certificate")
         with Broker(settings=[*ca.settings, f"trust_store.directory = {ca.store}",
                               "trust_store.refresh_interval = 1"]) as broker:
             expect(ca.admitted(None, "client", "own", "listed", "sibling"), ["client", "listed"])
             assert "notes.txt: it has no certificate" in broker.log.read_text()
+            await_line(broker, "uses only the first certificate")
             (ca.store / "listed.pem").unlink()
             ca.publish("sibling.der", der_of((ca.folder / "sibling.pem").read_bytes()))
             until("the change", lambda: ca.admitted("listed", "sibling") == ["sibling"], 0.2)

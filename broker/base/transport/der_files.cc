@@ -12,6 +12,32 @@
 
 namespace coney {
 
+namespace {
+
+// A sequence with a long length begins like no text.
+bool begins_like_der(std::string_view bytes) {
+  return bytes.size() > 2 && bytes[0] == 0x30 &&
+         (static_cast<unsigned char>(bytes[1]) & 0xF8U) == 0x80;
+}
+
+SetupResult<std::vector<std::string>> split_der(std::string_view bytes) {
+  std::vector<std::string> objects;
+  while (begins_like_der(bytes)) {
+    const std::size_t digits = static_cast<unsigned char>(bytes[1]) & 7U;
+    std::size_t size = 0;
+    for (const char digit : bytes.substr(2, digits))
+      size = size << 8U | static_cast<unsigned char>(digit);
+    size += 2 + digits;
+    if (size > bytes.size()) return SetupError{"it is truncated"};
+    objects.emplace_back(bytes.substr(0, size));
+    bytes.remove_prefix(std::min(bytes.find_first_not_of("\r\n", size), bytes.size()));
+  }
+  if (!bytes.empty()) return SetupError{"it has other data after the DER"};
+  return objects;
+}
+
+}  // namespace
+
 SetupResult<std::vector<std::string>> files_in(const std::string& directory) {
   namespace fs = std::filesystem;
   std::vector<std::string> files;
@@ -28,10 +54,7 @@ SetupResult<std::vector<std::string>> files_in(const std::string& directory) {
 
 SetupResult<std::vector<std::string>> der_objects_in(std::string_view bytes,
                                                      std::string_view label) {
-  // A sequence with a long length begins like no text.
-  if (bytes.size() > 2 && bytes[0] == 0x30 &&
-      (static_cast<unsigned char>(bytes[1]) & 0xF8U) == 0x80)
-    return std::vector{std::string(bytes)};
+  if (begins_like_der(bytes)) return split_der(bytes);
   if (bytes.empty()) return SetupError{"it is empty"};
   if (bytes.find('\0') != bytes.npos)
     return SetupError{"it is neither DER, nor PEM in ASCII or UTF-8"};

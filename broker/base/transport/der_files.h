@@ -15,7 +15,7 @@ inline constexpr std::size_t kLargestDerFile = std::size_t{64} << 20;
 // under such names.
 SetupResult<std::vector<std::string>> files_in(const std::string& directory);
 
-// Returns the DER of each PEM block with this label, or the bytes themselves if they are DER.
+// Returns the DER of each PEM block with this label, or each object if the bytes are DER.
 SetupResult<std::vector<std::string>> der_objects_in(std::string_view bytes,
                                                      std::string_view label);
 // An error names the file.

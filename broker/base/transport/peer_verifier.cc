@@ -4,7 +4,9 @@
 #include <openssl/pem.h>
 #include <openssl/sha.h>
 #include <openssl/ssl.h>
+#include <openssl/x509v3.h>
 
+#include <algorithm>
 #include <array>
 #include <set>
 
@@ -39,13 +41,25 @@ int outcome_of(X509_STORE_CTX* verification) {
   return error == X509_V_OK ? X509_V_ERR_UNSPECIFIED : error;
 }
 
+// is_revoked() has the last word on its lists, because OpenSSL misses a delta's release of a hold.
+// OpenSSL also finds lists in the file of the authorities.
+bool is_released_hold(X509_STORE_CTX* verification) {
+  const auto* lists =
+      static_cast<const std::vector<RevocationList>*>(X509_STORE_CTX_get_app_data(verification));
+  const X509_CRL* const current = X509_STORE_CTX_get0_current_crl(verification);
+  return X509_STORE_CTX_get_error(verification) == X509_V_ERR_CERT_REVOKED &&
+         std::ranges::any_of(*lists, [current](const auto& list) { return list.get() == current; });
+}
+
 // These two are for a chain that is valid apart from revocation.
 int excuse_root(int is_valid, X509_STORE_CTX* verification) {
-  return is_valid || X509_STORE_CTX_get_error_depth(verification) + 1 ==
-                         sk_X509_num(X509_STORE_CTX_get0_chain(verification));
+  return is_valid || is_released_hold(verification) ||
+         X509_STORE_CTX_get_error_depth(verification) + 1 ==
+             sk_X509_num(X509_STORE_CTX_get0_chain(verification));
 }
 int excuse_lists(int is_valid, X509_STORE_CTX* verification) {
-  return is_valid || X509_STORE_CTX_get_error(verification) != X509_V_ERR_CERT_REVOKED;
+  return is_valid || is_released_hold(verification) ||
+         X509_STORE_CTX_get_error(verification) != X509_V_ERR_CERT_REVOKED;
 }
 
 // The methods return OpenSSL's X509_V_* codes.
@@ -61,6 +75,12 @@ struct PeerVerifier {
                                                             : check_revocation(verification);
   }
 
+  bool is_listed(const X509* certificate) const {
+    Fingerprint fingerprint{};
+    return X509_digest(certificate, EVP_sha256(), fingerprint.data(), nullptr) == 1 &&
+           trusted.contains(fingerprint);
+  }
+
   // As in RabbitMQ, any certificate of the chain that the client has sent may be in the store.
   int verify_by_trust_store(X509_STORE_CTX* failed, int error) const {
     const Verification again = another_verification(failed, X509_V_FLAG_PARTIAL_CHAIN);
@@ -68,24 +88,36 @@ struct PeerVerifier {
     STACK_OF(X509)* const anchors = sk_X509_new_null();
     for (int n = 0; anchors && n < sk_X509_num(sent); ++n) {
       X509* const certificate = sk_X509_value(sent, n);
-      Fingerprint fingerprint{};
-      if (X509_digest(certificate, EVP_sha256(), fingerprint.data(), nullptr) == 1 &&
-          trusted.contains(fingerprint))
-        sk_X509_push(anchors, certificate);
+      if (is_listed(certificate)) sk_X509_push(anchors, certificate);
     }
     if (again && sk_X509_num(anchors) > 0) {
       X509_STORE_CTX_set0_trusted_stack(again.get(), anchors);
       error = outcome_of(again.get());
+      if (error == X509_V_OK && rules.revocation != PeerRules::Revocation::kNone)
+        error = check_listed(again.get(), anchors);
     }
     sk_X509_free(anchors);
     return error;
   }
 
+  // The issuer of a listed certificate is unknown, so only local lists can revoke it.
+  int check_listed(X509_STORE_CTX* passed, STACK_OF(X509) * anchors) const {
+    if (X509* const own = X509_STORE_CTX_get0_cert(passed); is_listed(own))
+      return is_revoked(own, nullptr, lists) ? X509_V_ERR_CERT_REVOKED : X509_V_OK;
+    STACK_OF(X509)* const chain = X509_STORE_CTX_get0_chain(passed);
+    if (rules.revocation != PeerRules::Revocation::kPeer &&
+        is_revoked(sk_X509_value(chain, sk_X509_num(chain) - 1), nullptr, lists))
+      return X509_V_ERR_CERT_REVOKED;
+    return check_revocation(passed, anchors);
+  }
+
+  int checked_in(STACK_OF(X509) * chain) const {
+    return rules.revocation == PeerRules::Revocation::kPeer ? 1 : sk_X509_num(chain) - 1;
+  }
+
   std::vector<RevocationList> lists_for(STACK_OF(X509) * chain) const {
     std::vector<RevocationList> all = lists;
-    const int checked =
-        rules.revocation == PeerRules::Revocation::kPeer ? 1 : sk_X509_num(chain) - 1;
-    for (int n = 0; rules.crl_download_timeout && n < checked; ++n) {
+    for (int n = 0; rules.crl_download_timeout && n < checked_in(chain); ++n) {
       for (RevocationList& list :
            download_revocation_lists(sk_X509_value(chain, n), *rules.crl_download_timeout))
         all.push_back(std::move(list));
@@ -93,15 +125,24 @@ struct PeerVerifier {
     return all;
   }
 
-  int check_revocation(X509_STORE_CTX* passed) const {
+  int check_revocation(X509_STORE_CTX* passed, STACK_OF(X509) * anchors = nullptr) const {
     using enum PeerRules::Revocation;
     const Verification again = another_verification(
         passed,
         X509_V_FLAG_CRL_CHECK | (rules.revocation == kPeer ? 0 : X509_V_FLAG_CRL_CHECK_ALL));
-    const std::vector<RevocationList> all = lists_for(X509_STORE_CTX_get0_chain(passed));
+    STACK_OF(X509)* const chain = X509_STORE_CTX_get0_chain(passed);
+    std::vector<RevocationList> all = lists_for(chain);
+    for (int n = 0; n < checked_in(chain); ++n) {
+      if (is_revoked(sk_X509_value(chain, n), sk_X509_value(chain, n + 1), all))
+        return X509_V_ERR_CERT_REVOKED;
+    }
+    // OpenSSL checks that each issuer has a valid list. It would take a delta for a complete list.
+    std::erase_if(all, is_delta_list);
+    if (!again || X509_STORE_CTX_set_app_data(again.get(), &all) != 1) return X509_V_ERR_OUT_OF_MEM;
     STACK_OF(X509_CRL)* const stack =
-        again ? sk_X509_CRL_new_reserve(nullptr, static_cast<int>(all.size())) : nullptr;
+        sk_X509_CRL_new_reserve(nullptr, static_cast<int>(all.size()));
     if (!stack) return X509_V_ERR_OUT_OF_MEM;
+    if (anchors) X509_STORE_CTX_set0_trusted_stack(again.get(), anchors);
     for (const RevocationList& list : all) sk_X509_CRL_push(stack, list.get());
     X509_STORE_CTX_set0_crls(again.get(), stack);
     X509_STORE_CTX_set_verify_cb(again.get(),
@@ -111,6 +152,15 @@ struct PeerVerifier {
     return error;
   }
 };
+
+bool is_authority_der(const std::string& der) {
+  const auto* bytes = reinterpret_cast<const unsigned char*>(der.data());
+  const std::unique_ptr<X509, decltype(&X509_free)> certificate(
+      d2i_X509(nullptr, &bytes, std::ssize(der)), X509_free);
+  const bool is_authority = certificate && X509_check_ca(certificate.get()) != 0;
+  ERR_clear_error();
+  return is_authority;
+}
 
 // A damaged file is only a warning. An error would keep the certificates that have been removed.
 SetupResult<std::vector<std::string>> read_trust_store(const std::string& directory,
@@ -127,6 +177,8 @@ SetupResult<std::vector<std::string>> read_trust_store(const std::string& direct
       continue;
     }
     // Further certificates are its authorities, whose other clients are not meant.
+    if (!std::all_of(objects->begin() + 1, objects->end(), is_authority_der))
+      warnings.push_back("the trust store uses only the first certificate of " + file);
     const std::string& der = objects->front();
     Fingerprint fingerprint{};
     SHA256(reinterpret_cast<const unsigned char*>(der.data()), der.size(), fingerprint.data());
@@ -151,10 +203,12 @@ void free_verifier(void*, void* verifier, CRYPTO_EX_DATA*, int, long, void*) {
 
 SetupResult<std::vector<std::string>> use_peer_rules(SSL_CTX* context, const PeerRules& rules) {
   if (rules == PeerRules()) return std::vector<std::string>();
-  auto lists = read_revocation_lists(rules.crl_directories);
+  std::vector<std::string> damaged;
+  auto lists = read_revocation_lists(rules.crl_directories, damaged);
   if (!lists) return lists.error();
   auto verifier = std::make_unique<PeerVerifier>(PeerVerifier{rules, std::move(*lists)});
   auto warnings = read_trust_store(rules.trust_directory, verifier->trusted);
+  if (warnings) warnings->insert(warnings->end(), damaged.begin(), damaged.end());
   static const int kSlot = SSL_CTX_get_ex_new_index(0, nullptr, nullptr, nullptr, free_verifier);
   if (SSL_CTX_set_ex_data(context, kSlot, verifier.get()) != 1)
     return SetupError{take_openssl_error()};

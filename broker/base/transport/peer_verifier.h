@@ -12,7 +12,7 @@ struct ssl_ctx_st;
 namespace coney {
 
 // Reads the files, whose contents then live as long as the context. Returns a warning for each file
-// of the trust store that has been left out.
+// that has been left out, wholly or in part.
 SetupResult<std::vector<std::string>> use_peer_rules(ssl_ctx_st* context, const PeerRules& rules);
 
 }  // namespace coney
