@@ -155,9 +155,16 @@ def passwords():
 
 @check("Bitnami's variables replace guest")
 def bitnami():
-    with Broker(within=["env", "RABBITMQ_USERNAME=shop", "RABBITMQ_PASSWORD=secret"]) as broker:
-        expect([each["user"] for each in broker.ctl_json("list_users")], ["shop"])
-        broker.ctl("authenticate_user", "shop", "secret")
+    for variables, settings, user, password in (
+            ("USERNAME=shop PASSWORD=secret", [], "shop", "secret"),
+            ("DEFAULT_USER=shop PASSWORD=secret", [], "shop", "secret"),
+            ("USERNAME=shop DEFAULT_PASS=secret", [], "shop", "secret"),
+            ("PASSWORD=secret", ["default_user = admin"], "admin", "secret"),
+            ("PASSWORD=secret", [], "user", "secret"),
+            ("USERNAME=shop", [], "guest", "guest")):
+        with Broker(settings=settings, within=["env", *(f"RABBITMQ_{each}" for each in variables.split())]) as broker:
+            expect([each["user"] for each in broker.ctl_json("list_users")], [user])
+            broker.ctl("authenticate_user", user, password)
 
 
 @check("configured headers replace the broker's own, and the overview has the tags")

@@ -62,11 +62,15 @@ class ConfigLoader {
 
   // `process` has the variables without those of rabbitmq-env.conf.
   void add_rabbitmq_variables(const Environment& process) {
-    const bool has_listener = std::ranges::any_of(result_.settings, [](const auto& setting) {
-      return std::string_view(setting.key).starts_with("listeners.tcp");
-    });
+    SetByFiles files;
+    for (const auto& setting : result_.settings) {
+      if (setting.key.starts_with("listeners.tcp")) files.listener = true;
+      if (setting.key == "default_user") files.user = true;
+      if (setting.key == "default_pass")
+        files.password = draft_.config.defaults.password != "guest";
+    }
     keep_earlier_volume();
-    ConfFile variables = rabbitmq_variables(environment_, has_listener);
+    ConfFile variables = rabbitmq_variables(environment_, files);
     for (Diagnostic& each : variables.warnings) {
       const std::string unprefixed = each.where.substr(each.where.find('_') + 1);
       if (!process.contains(each.where) && environment_.contains(unprefixed))

@@ -47,8 +47,8 @@ std::string host_name(bool whole) {
 
 class Variables {
  public:
-  Variables(const Environment& environment, bool has_listener)
-      : environment_(environment), has_listener_(has_listener) {}
+  Variables(const Environment& environment, SetByFiles files)
+      : environment_(environment), files_(files) {}
 
   ConfFile read() {
     for (const auto& [variable, value] : environment_) {
@@ -75,8 +75,9 @@ class Variables {
     if (name == "DEFAULT_USER_FILE") return set_from_file("default_user", "DEFAULT_USER", value);
     if (name == "DEFAULT_PASS_FILE") return set_from_file("default_pass", "DEFAULT_PASS", value);
     if (advanced::holds_erlang_arguments(variable_)) return;
-    if (name == "USERNAME" || name == "PASSWORD" || name == "PASSWORD_FILE") {
-      take_bitnami_login(name, value);
+    if (name == "USERNAME") return take_bitnami_user(value);
+    if (name == "PASSWORD" || name == "PASSWORD_FILE") {
+      take_bitnami_password(name, value);
     } else if (turns_on_tls(name)) {
       result_.errors.push_back(
           {variable_,
@@ -86,16 +87,27 @@ class Variables {
     }
   }
 
+  bool has_value_or_file(const std::string& name) const {
+    return !value_of(name).empty() || !value_of(name + "_FILE").empty();
+  }
+
+  // Only the name guest is confined to loopback, so no other name may inherit guest's password.
+  void take_bitnami_user(const std::string& value) {
+    if (has_value_or_file("DEFAULT_USER")) return warn("RABBITMQ_DEFAULT_USER takes precedence");
+    const bool has_password = has_value_or_file("DEFAULT_PASS")
+                                  ? value_of("DEFAULT_PASS") != "guest"
+                                  : has_value_or_file("PASSWORD") || files_.password;
+    if (has_password) return set("default_user", value);
+    warn(
+        "this variable is ignored without a password, so the first user is still guest with the "
+        "password guest by default; set RABBITMQ_PASSWORD");
+  }
+
   // The first user of Bitnami's image is called "user" by default.
-  void take_bitnami_login(std::string_view name, const std::string& value) {
-    for (const char* own :
-         {"DEFAULT_USER", "DEFAULT_PASS", "DEFAULT_USER_FILE", "DEFAULT_PASS_FILE"}) {
-      if (!value_of(own).empty()) return warn(fmt::format("{}{} takes precedence", kRabbitMq, own));
-    }
-    if (value_of("PASSWORD").empty() && value_of("PASSWORD_FILE").empty())
-      return warn("this variable does not replace guest without RABBITMQ_PASSWORD");
-    if (name == "USERNAME") return set("default_user", value);
-    if (value_of("USERNAME").empty()) set("default_user", "user");
+  void take_bitnami_password(std::string_view name, const std::string& value) {
+    if (has_value_or_file("DEFAULT_PASS")) return warn("RABBITMQ_DEFAULT_PASS takes precedence");
+    if (!files_.user && !has_value_or_file("DEFAULT_USER") && value_of("USERNAME").empty())
+      set("default_user", "user");
     name == "PASSWORD" ? set("default_pass", value)
                        : set_from_file("default_pass", "PASSWORD", value);
   }
@@ -158,13 +170,13 @@ class Variables {
     const std::string port = value_of("NODE_PORT"), address = value_of("NODE_IP_ADDRESS");
     if (port.empty() && address.empty()) return;
     variable_ = std::string(kRabbitMq) + (port.empty() ? "NODE_IP_ADDRESS" : "NODE_PORT");
-    if (has_listener_) return warn("the configured listeners.tcp take precedence");
+    if (files_.listener) return warn("the configured listeners.tcp take precedence");
     const std::string number = port.empty() ? "5672" : port;
     set("listeners.tcp.default", address.empty() ? number : address + ":" + number);
   }
 
   const Environment& environment_;
-  const bool has_listener_;
+  const SetByFiles files_;
   std::string variable_;  // that is being read
   ConfFile result_;
 };
@@ -175,8 +187,8 @@ bool is_of_a_service(std::string_view name) {
   return name.starts_with("SERVICE_") || name == "PORT" || name.starts_with("PORT_");
 }
 
-ConfFile rabbitmq_variables(const Environment& environment, bool has_listener) {
-  return Variables(environment, has_listener).read();
+ConfFile rabbitmq_variables(const Environment& environment, SetByFiles files) {
+  return Variables(environment, files).read();
 }
 
 }  // namespace coney

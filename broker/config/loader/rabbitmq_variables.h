@@ -14,8 +14,14 @@ namespace coney {
 // broker's name. No setting.
 bool is_of_a_service(std::string_view name);
 
-// The port and address are for a node whose files name no listener: `has_listener`.
+// What the configuration files have set.
+struct SetByFiles {
+  bool listener = false, user = false;
+  bool password = false;  // Other than "guest".
+};
+
+// The port and address are for a node whose files name no listener.
 // Variables that mean nothing to Coney give a warning, those that would turn on TLS an error.
-ConfFile rabbitmq_variables(const Environment& environment, bool has_listener);
+ConfFile rabbitmq_variables(const Environment& environment, SetByFiles files);
 
 }  // namespace coney
