@@ -4,6 +4,7 @@ import base64
 import contextlib
 import functools
 import gzip
+import hashlib
 import http.server
 import os
 import pathlib
@@ -151,6 +152,9 @@ def passwords():
         broker.ctl("add_user", "--pre-hashed-password", "ann", broker.get("/auth/hash_password/secret")["ok"])
         broker.ctl("authenticate_user", "ann", "secret")
         expect({each["hashing_algorithm"] for each in broker.get("/users")}, {algorithm})
+        old_hash = base64.b64encode(b"salt" + hashlib.sha256(b"saltsecret").digest()).decode()
+        broker.api("POST", "/definitions", {"users": [{"name": "bob", "tags": "", "password_hash": old_hash}]})
+        broker.ctl("authenticate_user", "bob", "secret")
 
 
 @check("Bitnami's variables replace guest")

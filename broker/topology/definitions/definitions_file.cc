@@ -93,12 +93,12 @@ class DefinitionsReader {
 
   void read_user(const JsonObjectReader& entry) {
     UserRecord user{.name = entry.name("name")};
-    user.hashing = hashing_of(entry);
+    if (!entry.has("password")) user.password_hash = entry.text_or("password_hash", "");
+    user.hashing = hashing_of(entry, user.password_hash);
     if (entry.has("password") && entry.has("password_hash")) {
       entry.report("password", "cannot be given together with password_hash");
     }
-    user.password_hash =
-        entry.has("password") ? hash_of_password(entry, user) : entry.text_or("password_hash", "");
+    if (entry.has("password")) user.password_hash = hash_of_password(entry, user);
     if (!is_password_hash(user.password_hash, user.hashing)) {
       warn("user '" + user.name +
            "' cannot log in with a password: password_hash is not a valid hash for " +
@@ -120,12 +120,21 @@ class DefinitionsReader {
     return hash.value_or("");
   }
 
-  PasswordHashing hashing_of(const JsonObjectReader& entry) const {
+  PasswordHashing hashing_of(const JsonObjectReader& entry, std::string_view hash) const {
     std::string name = entry.text_or("hashing_algorithm", "");
-    if (name.empty()) return default_hashing();
+    if (name.empty()) return unnamed_hashing(hash);
     auto hashing = password_hashing_from(name);
     if (!hashing) entry.report("hashing_algorithm", "unknown algorithm '" + name + "'");
     return hashing.value_or(PasswordHashing::kSha256);
+  }
+
+  // Each algorithm's hashes have a length of their own.
+  PasswordHashing unnamed_hashing(std::string_view hash) const {
+    for (const auto each :
+         {PasswordHashing::kSha256, PasswordHashing::kSha512, PasswordHashing::kMd5}) {
+      if (!hash.empty() && is_password_hash(hash, each)) return each;
+    }
+    return default_hashing();
   }
 
   // Before 3.6 the algorithm was MD5 and did not have to be told.
