@@ -191,13 +191,26 @@ def rotation():
         settings = [f"log.file = {folder}/x.log", "log.file.rotation.count = 2"]
         with Broker(settings=[*settings, "log.file.rotation.date = $D0"]):
             assert "old\n" in [each.read_text() for each in folder.glob("x.log.?")]
-        with Broker(settings=[*settings, "log.file.rotation.size = 1000", "log.file.rotation.compress = true"]) as broker:
+        with Broker(settings=[*settings, "log.file.rotation.size = 1000",
+                              "log.file.rotation.compress = true"]) as broker:
             for number in range(60):
                 broker.api("PUT", f"/vhosts/v{number}", {})
         expect(sorted(each.name for each in folder.iterdir()), ["x.log", "x.log.0.gz", "x.log.1.gz"])
         text = b"".join(gzip.decompress((folder / f"x.log.{number}.gz").read_bytes()) for number in (1, 0))
         numbers = sorted(set(map(int, re.findall(rb"'v(\d+)'", text + (folder / "x.log").read_bytes()))))
         expect(numbers, list(range(numbers[0], 60)))
+
+
+@check("rotation follows a symbolic link, and warns if no count is set")
+def linked_log():
+    with tempfile.TemporaryDirectory() as name:
+        link, real = pathlib.Path(name, "link"), pathlib.Path(name, "real")
+        real.write_text("yesterday")
+        os.utime(real, (time.time() - 200_000,) * 2)
+        link.symlink_to(real)
+        with Broker(settings=[f"log.file = {link}", "log.file.rotation.date = $D0"]) as broker:
+            await_line(broker, "each rotation deletes the log")
+        assert link.is_symlink() and "yesterday" not in real.read_text()
 
 
 @check("syslog gets lines over UDP, and counted frames over TLS")

@@ -8,6 +8,7 @@
 #include <array>
 #include <charconv>
 #include <cstdio>
+#include <filesystem>
 
 #include "broker/base/transport/file_descriptor.h"
 #include "persistence/thread_name.h"
@@ -56,6 +57,16 @@ void compress_file(const std::string& path) {
   ::unlink((is_complete ? path : packed).c_str());
 }
 
+// Returns an empty path for a link such as /dev/stdout, whose target belongs to the parent process.
+std::string file_to_rotate(const std::string& path) {
+  namespace fs = std::filesystem;
+  std::error_code ignored;
+  if (!fs::is_symlink(path, ignored)) return path;
+  if (fs::equivalent(path, "/dev/stdout", ignored) || fs::equivalent(path, "/dev/stderr", ignored))
+    return {};
+  return fs::canonical(path, ignored).string();
+}
+
 }  // namespace
 
 std::optional<RotationTimes> parse_rotation_times(std::string_view text) {
@@ -87,7 +98,7 @@ LogRotation::LogRotation(std::string path, const RotationConfig& config)
 // The size comes from the file, because logrotate may have changed it. A device is never moved.
 bool LogRotation::rotate_if_due(std::time_t now) {
   struct stat file{};
-  if ((!config_.times && config_.bytes == 0) || ::lstat(path_.c_str(), &file) != 0 ||
+  if ((!config_.times && config_.bytes == 0) || ::stat(path_.c_str(), &file) != 0 ||
       !S_ISREG(file.st_mode))
     return false;
   bool is_due = config_.bytes != 0 && std::cmp_greater_equal(file.st_size, config_.bytes);
@@ -101,7 +112,10 @@ bool LogRotation::rotate_if_due(std::time_t now) {
 
 // Only the archives in front of the first gap move, so a file that cannot be renamed costs one.
 bool LogRotation::rotate() {
-  if (config_.kept_files == 0) return ::unlink(path_.c_str()) == 0;
+  const std::string file = file_to_rotate(path_);
+  if (file.empty()) return false;
+  const auto archive = [&](std::uint32_t number) { return file + "." + std::to_string(number); };
+  if (config_.kept_files == 0) return ::unlink(file.c_str()) == 0;
   if (compression_.valid()) compression_.get();
   const auto exists = [](const std::string& path) { return ::access(path.c_str(), F_OK) == 0; };
   std::uint32_t gap = 0;
@@ -112,7 +126,7 @@ bool LogRotation::rotate() {
     for (std::uint32_t to = gap; to != 0; --to)
       std::rename((archive(to - 1) + ending).c_str(), (archive(to) + ending).c_str());
   }
-  if (std::rename(path_.c_str(), archive(0).c_str()) != 0) return false;
+  if (std::rename(file.c_str(), archive(0).c_str()) != 0) return false;
   if (config_.compresses) compression_ = std::async(std::launch::async, compress_file, archive(0));
   return true;
 }

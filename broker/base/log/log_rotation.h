@@ -1,6 +1,6 @@
 // Moves a log file aside by its size or by the calendar. The names are RabbitMQ's: FILE.0 is the
 // newest, or FILE.0.gz. spdlog's own sinks use other names, and rotate by only one rule. One thread
-// at a time.
+// at a time. If the path is a symbolic link, its target is rotated.
 #pragma once
 
 #include <ctime>
@@ -25,7 +25,6 @@ class LogRotation {
   bool rotate_if_due(std::time_t now);
 
  private:
-  std::string archive(std::uint32_t number) const { return path_ + "." + std::to_string(number); }
   bool rotate();
 
   const std::string path_;

@@ -254,6 +254,9 @@ class Finish {
     if (config_.log.file.empty() && has(rotation))
       warn(rotation, rotation + " has no effect without log.file");
     if (config_.log.file.empty()) return;
+    if ((config_.log.rotation.times || config_.log.rotation.bytes != 0) &&
+        !has(rotation + ".count"))
+      warn(rotation, "each rotation deletes the log; set " + rotation + ".count to keep old files");
     const fs::path log_dir =
         draft_.log_dir.empty() ? fs::path(config_.data_dir) / "log" : fs::path(draft_.log_dir);
     config_.log.file = (log_dir / config_.log.file).string();
