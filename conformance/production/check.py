@@ -213,6 +213,21 @@ def linked_log():
         assert link.is_symlink() and "yesterday" not in real.read_text()
 
 
+@check("advanced.config names the syslog server, and values that release 0.4.0 ignored are only warnings")
+def earlier_settings():
+    ignored = ["log.syslog.facility = LOCAL0", "quorum_queue.initial_cluster_size = 0",
+               "trust_store.refresh_interval = 30s"]
+    with Broker(settings=ignored) as broker:
+        expect(broker.log.read_text().count("the setting is ignored"), len(ignored))
+    with socket.socket(type=socket.SOCK_DGRAM) as server:
+        server.bind(("127.0.0.1", 0))
+        server.settimeout(PATIENCE)
+        terms = '[{syslog, [{dest_host, "127.0.0.1"}, {dest_port, PORT}, {protocol, {rfc5424, udp}}]}].'
+        with Broker(settings=["log.syslog = true", "log.syslog.facility = logaudit"],
+                    advanced=terms.replace("PORT", str(server.getsockname()[1]))):
+            until("a line", lambda: server.recv(65536).startswith(b"<110>1 "))
+
+
 @check("syslog gets lines over UDP, and counted frames over TLS")
 def syslog():
     with socket.socket(type=socket.SOCK_DGRAM) as server:

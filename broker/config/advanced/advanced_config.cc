@@ -99,7 +99,7 @@ class Translator {
       if (is_property(term)) {
         decrypt_within(term.elements[1]);
         add(std::string(*prefix) + escape_segment(term.elements[0].text), term.elements[1]);
-      } else if (is_of_a_protocol(*prefix)) {
+      } else if (is_of_a_protocol(*prefix) || name == "syslog") {
         warn(term, name + ": the term is ignored; expected {name, value}");
       } else {
         fail(term.position, "expected {name, value}");
@@ -118,6 +118,8 @@ class Translator {
     if (key.ends_with(".crl_cache")) return add_crl_cache(key, term);
     if (key == "trust_store.refresh_interval" && is_property(term))
       return add_value(key, term.elements[1]);  // {seconds, N}
+    if (key == "log.syslog.protocol" && (is_tuple(term, 2) || is_tuple(term, 3)))
+      return add_syslog_protocol(term.elements);
     if (key.ends_with(".ciphers")) return add_ciphers(key, term);
     if (key.ends_with("listeners.tcp") || key.ends_with("listeners.ssl"))
       return add_listeners(key, term);
@@ -140,6 +142,13 @@ class Translator {
       return add_list(key, term.elements[0]);  // The second element is the node type.
     }
     is_list(term) ? add_list(key, term) : add_value(key, term);
+  }
+
+  // {rfc5424, tcp} or {rfc5424, tls, Options}
+  void add_syslog_protocol(const std::vector<Term>& parts) {
+    add_value("log.syslog.protocol", parts[0]);
+    add_value("log.syslog.transport", parts[1]);
+    if (parts.size() == 3) add("log.syslog.ssl_options", parts[2]);
   }
 
   void add_value(const std::string& key, const Term& term) {

@@ -13,6 +13,7 @@ using Renaming = std::pair<std::string_view, std::string_view>;
 constexpr Renaming kApplications[] = {{"rabbit", ""},
                                       {"kernel", ""},
                                       {"ssl", "ssl."},
+                                      {"syslog", "log.syslog."},
                                       {"amqp_client", "amqp_client."},
                                       {"rabbitmq_auth_backend_cache", "auth_cache."},
                                       {"rabbitmq_auth_backend_http", "auth_http."},
@@ -50,6 +51,9 @@ constexpr Renaming kRenamedTerms[] = {
     {"log.file.size", "log.file.rotation.size"},
     {"log.file.count", "log.file.rotation.count"},
     {"log.file.compress", "log.file.rotation.compress"},
+    {"log.syslog.app_name", "log.syslog.identity"},
+    {"log.syslog.dest_host", "log.syslog.host"},
+    {"log.syslog.dest_port", "log.syslog.port"},
     {"log.syslog.enabled", "log.syslog"},
     {"quorum_cluster_size", "quorum_queue.initial_cluster_size"},
     {"log.categories", "log"},
@@ -204,6 +208,7 @@ bool is_of_a_protocol(std::string_view key) {
 }
 
 bool guards_access(const std::string& key) {
+  if (key.starts_with("log.syslog.")) return false;  // Release 0.4.0 has started with any of them.
   // Erlang's own application `ssl` has no such setting, although many files give it.
   if (key.starts_with("ssl.versions") || has_part(key, kHarmlessParts)) return false;
   if (is_of_a_protocol(key) && has_part(key, kGuardingProtocolParts)) return true;

@@ -20,6 +20,15 @@ void set_log_file(Draft& draft, const Name&, const Value& value) {
   draft.config.log.file = value.text == "false" ? "" : value.text;
 }
 
+// The choices are in the order of their codes, followed by three synonyms.
+void set_facility(Draft& draft, const Name&, const Value& value) {
+  unsigned& facility = draft.config.log.syslog.facility;
+  facility = static_cast<unsigned>(value.choice);
+  if (value.text == "kernel") facility = 0;
+  if (value.text == "logaudit") facility = 13;
+  if (value.text == "logalert") facility = 14;
+}
+
 constexpr ConfigKey kLoggingKeys[] = {
     {.key = "log.console",
      .section = Section::kLogging,
@@ -169,13 +178,10 @@ constexpr ConfigKey kLoggingKeys[] = {
      .value = {.type = Type::kChoice,
                .choices = "kern|user|mail|daemon|auth|syslog|lpr|news|uucp|cron|authpriv|ftp|"
                           "ntp|audit|alert|clock|local0|local1|local2|local3|local4|local5|"
-                          "local6|local7|kernel"},
+                          "local6|local7|kernel|logaudit|logalert"},
      .fallback = "daemon",
      .help = "Facility in the header.",
-     .set =
-         [](Draft& d, const Name&, const Value& v) {
-           d.config.log.syslog.facility = v.text == "kernel" ? 0 : static_cast<unsigned>(v.choice);
-         }},
+     .set = set_facility},
     {.key = "log.default.level",
      .section = Section::kLogging,
      .value = {.type = Type::kLogLevel},

@@ -138,10 +138,16 @@ class ConfigLoader {
     if (key.starts_with("definitions.tls.")) return !config.definitions_url.empty();
     return is_essential(config.logins, key);
   }
+  // Release 0.4.0 has started with any value of these keys.
+  static bool tolerates_any_value(std::string_view key) {
+    return key.starts_with("log.syslog.") || key.starts_with("log.file.rotation.") ||
+           key == "quorum_queue.initial_cluster_size" || key == "trust_store.refresh_interval";
+  }
   // Whether the fault of a backend's key matters is known only when all keys have been read.
   void refuse(const KeyMatch& match, std::string where, std::string message) {
     // Release 0.3.0 has started with any value of RabbitMQ's keys for AMQP 1.0.
-    if (match.row->section == Section::kAmqp10 && !match.row->coneys_own)
+    if ((match.row->section == Section::kAmqp10 && !match.row->coneys_own) ||
+        tolerates_any_value(match.key))
       return warn(std::move(where), message + "; the setting is ignored");
     if (matters(Config{}, match.key)) return fail(std::move(where), std::move(message));
     backend_faults_.push_back({match.key, {std::move(where), std::move(message)}});
