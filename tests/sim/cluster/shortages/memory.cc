@@ -103,7 +103,10 @@ void fan_out_in_pieces(World& world, Dice& dice) {
   const NarrowLink link(world, cast.second, cast.first, 2 * kMegabyte);
   const MemoryWatch watch(world);
   publish_in_turn(world, cast.second, route, 1, 3 * kBulky);
-  watch.check_peak(18 * kMegabyte, "for one message that travels to many queues");
+  // Each shard has a budget of its own for the entries that the slow replica may still need.
+  const unsigned shards = std::ranges::max_element(world.nodes, {}, &Node::shards)->shards;
+  watch.check_peak((15 + std::max(shards, 3U)) * kMegabyte,
+                   "for one message that travels to many queues");
 }
 
 // A queue without consumers has no need for its next message.
