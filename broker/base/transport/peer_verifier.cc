@@ -62,6 +62,17 @@ int excuse_lists(int is_valid, X509_STORE_CTX* verification) {
          X509_STORE_CTX_get_error(verification) != X509_V_ERR_CERT_REVOKED;
 }
 
+// An authority may change its key and keep its name. OpenSSL would try only the newest list.
+void drop_lists_of_namesakes(const X509* issuer, std::vector<RevocationList>& lists) {
+  const auto has_name = [issuer](const RevocationList& list) {
+    return X509_NAME_cmp(X509_CRL_get_issuer(list.get()), X509_get_subject_name(issuer)) == 0;
+  };
+  if (!issuer || std::ranges::count_if(lists, has_name) < 2) return;
+  std::erase_if(lists, [&](const RevocationList& list) {
+    return has_name(list) && X509_CRL_verify(list.get(), X509_get0_pubkey(issuer)) != 1;
+  });
+}
+
 // The methods return OpenSSL's X509_V_* codes.
 struct PeerVerifier {
   PeerRules rules;
@@ -138,6 +149,8 @@ struct PeerVerifier {
     }
     // OpenSSL checks that each issuer has a valid list. It would take a delta for a complete list.
     std::erase_if(all, is_delta_list);
+    for (int n = 0; n < checked_in(chain); ++n)
+      drop_lists_of_namesakes(sk_X509_value(chain, n + 1), all);
     if (!again || X509_STORE_CTX_set_app_data(again.get(), &all) != 1) return X509_V_ERR_OUT_OF_MEM;
     STACK_OF(X509_CRL)* const stack =
         sk_X509_CRL_new_reserve(nullptr, static_cast<int>(all.size()));

@@ -193,9 +193,22 @@ const ASN1_OCTET_STRING* partition_of_list(const RevocationList& list) {
   return at < 0 ? nullptr : X509_EXTENSION_get_data(X509_CRL_get_ext(list.get(), at));
 }
 
+bool is_later_list(const RevocationList& list, const RevocationList& other) {
+  const auto number_of = [](const RevocationList& each) {
+    return std::unique_ptr<ASN1_INTEGER, decltype(&ASN1_INTEGER_free)>(
+        static_cast<ASN1_INTEGER*>(
+            X509_CRL_get_ext_d2i(each.get(), NID_crl_number, nullptr, nullptr)),
+        ASN1_INTEGER_free);
+  };
+  const auto number = number_of(list), others = number_of(other);
+  if (number && others) return ASN1_INTEGER_cmp(number.get(), others.get()) > 0;
+  return ASN1_TIME_compare(X509_CRL_get0_lastUpdate(list.get()),
+                           X509_CRL_get0_lastUpdate(other.get())) > 0;
+}
+
 bool releases_hold(const RevocationList& list, const RevocationList& holding, X509* certificate) {
-  if (ASN1_TIME_compare(X509_CRL_get0_lastUpdate(list.get()),
-                        X509_CRL_get0_lastUpdate(holding.get())) <= 0)
+  if (!is_later_list(list, holding) ||
+      X509_cmp_current_time(X509_CRL_get0_lastUpdate(list.get())) >= 0)
     return false;
   const int found = X509_CRL_get0_by_cert(list.get(), nullptr, certificate);
   if (is_delta_list(list)) return found == kRemovedFromList;
@@ -264,7 +277,7 @@ bool is_revoked(X509* certificate, const X509* issuer, const std::vector<Revocat
     const auto releases = [&](const RevocationList& other) {
       return releases_hold(other, list, certificate) && is_of_issuer(other);
     };
-    if (!is_hold(entry) || std::ranges::none_of(lists, releases)) return true;
+    if (!issuer || !is_hold(entry) || std::ranges::none_of(lists, releases)) return true;
   }
   return false;
 }

@@ -22,7 +22,8 @@ SetupResult<std::vector<RevocationList>> read_revocation_lists(
 bool is_delta_list(const RevocationList& list);
 
 // Whether any list of the issuer, of whatever age, revokes the certificate. A later list can only
-// release a hold. If `issuer` is null, lists count by their issuer's name, without a signature.
+// release a hold. If `issuer` is null, lists count by their issuer's name, without a signature, and
+// release nothing.
 bool is_revoked(X509* certificate, const X509* issuer, const std::vector<RevocationList>& lists);
 
 // Returns the lists from the certificate's distribution points. They are cached for the process,
