@@ -31,6 +31,10 @@ void DeliveryOrder::Group::push(QueuePosition position) {
 }
 
 bool DeliveryOrder::Group::has_level(QueueLevel level) const {
+  if (extra) {
+    const auto back = extra->put_back.lower_bound(rank_of(at_level(level, 0)));
+    if (back != extra->put_back.end() && level_of(rank_of(back->first)) == level) return true;
+  }
   return (!line.empty() && level_of(line.front()) == level) ||
          (extra && extra->lower.contains(level));
 }
@@ -165,8 +169,8 @@ void DeliveryOrder::add(QueuePosition position, Label label) {
     return update(kKeyless);
   }
   const Id id = find_or_make(label.key);
-  if (Group& group = groups_[id]; label.was_out && limit_ != UINT64_MAX && !group.has_put_back() &&
-                                  !group.has_level(level_of(position))) {
+  if (Group& group = groups_[id];
+      label.was_out && limit_ != UINT64_MAX && !group.has_level(level_of(position))) {
     push_front(id, position);
   } else {
     group.push(position);
