@@ -58,8 +58,11 @@ pageTest('a monitoring user sees the queues of its vhosts and no button that wou
   await broker.api('PUT', '/queues/%2F/watched', { durable: true });
   await logIn(page, broker, 'watcher');
   const pages = page.getByRole('navigation', { name: 'Pages' });
-  for (const absent of ['Users', 'Policies', 'Limits', 'Definitions']) {
-    assert.equal(await pages.getByRole('link', { name: absent }).count(), 0, absent);
+  assert.equal(await pages.getByRole('link', { name: 'Policies' }).count(), 0);
+  for (const [entry, absent] of [['Logins', 'Users'], ['Virtual hosts', 'Limits'], ['Backups', 'Definitions']]) {
+    await pages.getByRole('link', { name: entry }).click();
+    await page.getByRole('heading', { level: 1, name: entry }).waitFor();
+    assert.equal(await page.getByRole('link', { name: absent }).count(), 0, absent);
   }
   await open(page, broker, 'queues');
   await page.getByRole('link', { name: 'watched' }).waitFor();

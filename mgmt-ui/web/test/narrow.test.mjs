@@ -1,5 +1,6 @@
 // 360 pixels wide, and without a mouse.
 import assert from 'node:assert/strict';
+import { until } from './support/broker.mjs';
 import { open, settled } from './support/browser.mjs';
 import { pageTest } from './support/suite.mjs';
 

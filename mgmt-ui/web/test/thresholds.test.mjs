@@ -20,7 +20,7 @@ async function expectToFit(page, name) {
 pageTest('a threshold is set, raises a finding, is edited by its command and is cleared', kPhone, async (page, broker) => {
   const dialog = page.getByRole('dialog');
   for (const queue of ['pay.cards', 'pay.invoices']) await fill(broker, queue);
-  await page.getByRole('link', { name: 'Set thresholds' }).click();
+  await page.getByRole('link', { name: 'Thresholds', exact: true }).click();
   await page.getByRole('button', { name: 'Set a threshold' }).click();
   await dialog.getByLabel('Name', { exact: true }).fill('<b>pay</b>');
   await dialog.getByLabel('Pattern').fill('^pay(');

@@ -39,6 +39,9 @@ const kColumns: Column<Consumer>[] = [
   { id: 'actions', label: '', narrow: true, cell: (one) => <CancelConsumer consumer={one} /> },
 ];
 
+// With these two columns, the list would push its buttons off a laptop's screen.
+const kListColumns = kColumns.map((column) => (['exclusive', 'arguments'].includes(column.id) ? { ...column, shown: false } : column));
+
 // Of one queue or one channel, without the columns that would be the same in each row.
 export function ConsumerRows(props: { rows: Consumer[] | undefined; without: string[]; empty: string }) {
   const shown = kColumns.filter((column) => column.shown !== false && !props.without.includes(column.id));
@@ -58,7 +61,7 @@ export function Consumers() {
     <VhostList
       title="Consumers"
       base="/consumers"
-      columns={kColumns}
+      columns={kListColumns}
       rowKey={(one: Consumer) => `${holderOf(one)}\n${one.queue.vhost}\n${one.queue.name}\n${one.consumer_tag}`}
       sort="queue"
       empty="There are no consumers."

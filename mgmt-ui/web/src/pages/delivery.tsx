@@ -1,7 +1,7 @@
 // What a queue's own rules hold back: its largest and longest-blocked groups, and what is due when.
 
 import type { Delivery, MessageGroup } from '../api/types';
-import { Facts, Panel } from '../ui/status';
+import { Panel } from '../ui/status';
 import { type Column, RowTable } from '../ui/table';
 import { count, duration, plural, time } from '../ui/value';
 import { ConnectionLink } from './links';
@@ -25,8 +25,13 @@ const kColumns: Column<Row>[] = [
   { id: 'holder', label: 'Holder', key: (one) => one.holder?.consumer_tag ?? '', cell: (one) => <Holder group={one} /> },
 ];
 
+const kDueColumns: Column<Delivery['due'][number]>[] = [
+  { id: 'until', label: 'When', cell: (one) => (one.until === null ? 'Later' : `Due by ${time(one.until)}`) },
+  { id: 'messages', label: 'Messages', number: true, cell: (one) => count(one.messages) },
+];
+
 export function DeliveryRules({ delivery }: { delivery: Delivery }) {
-  const due = delivery.due.filter((each) => each.messages).map((each): [string, string] => [each.until === null ? 'Later' : `Due by ${time(each.until)}`, plural(each.messages, 'message')]);
+  const due = delivery.due.filter((each) => each.messages);
   return (
     <>
       {delivery.index_full && <p class="note warn">The node lacks the memory for more groups and delivery times, so newer messages wait until earlier ones have left.</p>}
@@ -37,8 +42,8 @@ export function DeliveryRules({ delivery }: { delivery: Delivery }) {
         </Panel>
       )}
       {delivery.next_due_at !== null && (
-        <Panel title="Delivery times">
-          <Facts facts={[['Next message', time(delivery.next_due_at)], ...due]} />
+        <Panel title="Delivery times" aside={<span class="muted">next at {time(delivery.next_due_at)}</span>}>
+          <RowTable label="Delayed messages by time" rows={due} rowKey={(one) => String(one.until)} empty="No message is delayed." columns={kDueColumns} />
         </Panel>
       )}
     </>

@@ -4,8 +4,6 @@ import { type Attention, useAttention } from '../attention/attention';
 import { MuteButton, MutedFindings } from '../attention/muting';
 import type { Part, Row } from '../attention/rows';
 import { link } from '../route/route';
-import { isAdministrator, isPolicymaker } from '../session/session';
-import '../style/now.css';
 import { Age, Badge, Empty, Failure, Heading } from '../ui/status';
 import { count, duration, plural, time } from '../ui/value';
 
@@ -87,11 +85,6 @@ export function Now() {
       <Heading title="Now">
         <Age readAt={readAt} error={error} />
       </Heading>
-      <p class="now-links">
-        <a href={link(['past-findings'])}>See past findings</a>
-        {isPolicymaker() && <a href={link(['thresholds'])}>Set thresholds</a>}
-        {isAdministrator() && <a href={link(['alerts'])}>Send alerts</a>}
-      </p>
       {readAt === undefined && <Failure error={error} />}
       {isKnown ? readAt !== undefined && <Found attention={attention} /> : <p class="muted">Checking …</p>}
       {!attention.isComplete && <p class="note">Some checks have no result yet, for example because a node is restarting, so findings may be missing.</p>}
