@@ -1,5 +1,6 @@
 // Something to look at: vhosts, users, policies, queues with messages, and clients that work.
 import { spawn } from 'node:child_process';
+import { consume } from '../support/consumer.mjs';
 
 const kShop = '/queues/%2F/';
 
@@ -34,6 +35,10 @@ export async function fill(broker) {
   for (let i = 1; i <= 12; ++i) {
     await publish('events', 'order.paid', { order: 10_000 + i, total: 4_200 + i, currency: 'EUR', lines: [{ sku: 'A-17', count: i }] }, { message_id: `o-${i}`, headers: { source: 'shop', attempt: 1 } });
   }
+  await put(`${kShop}jobs`, { durable: true, arguments: { 'x-group-by': 'header:account', 'x-delivery-time-header': 'eta' } });
+  for (const account of ['ann', 'ann', 'ann', 'bob', 'bob']) await publish('amq.default', 'jobs', { job: 'export' }, { headers: { account } });
+  for (const minutes of [30, 40, 600]) await publish('amq.default', 'jobs', { job: 'remind' }, { headers: { eta: Date.now() + minutes * 60_000 } });
+  const worker = await consume(broker, ['jobs'], { name: 'worker' });
   const load = spawn('/usr/bin/python3', [new URL('load.py', import.meta.url).pathname, String(broker.amqpPort)], { stdio: ['pipe', 'pipe', 'inherit'] });
   await new Promise((ready, failed) => {
     load.stdout.once('data', ready);
@@ -41,6 +46,7 @@ export async function fill(broker) {
   });
   return {
     end: async () => {
+      worker.end();
       load.stdin.end();
       await new Promise((gone) => load.once('exit', gone));
     },

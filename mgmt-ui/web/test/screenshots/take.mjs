@@ -1,7 +1,7 @@
 // Pictures of each page in light and dark, wide and narrow, with a broker that has something to
 // show. usage: take.mjs [DIRECTORY [PAGE...]]
 import { mkdirSync } from 'node:fs';
-import { Broker } from '../support/broker.mjs';
+import { Broker, freePort } from '../support/broker.mjs';
 import { logIn, openBrowser, openPage, settled } from '../support/browser.mjs';
 import { fill } from './scene.mjs';
 
@@ -13,18 +13,26 @@ const click = (role, name) => (page) => page.getByRole(role, { name, exact: true
 // Where each picture is, and what is done there first.
 const kPages = {
   now: ['now'],
+  'past-findings': ['past-findings'],
+  alerts: ['alerts'],
+  thresholds: ['thresholds'],
   overview: ['overview?range=60'],
+  history: ['history'],
+  audit: ['audit'],
   connections: ['connections'],
   connection: ['connections', (page) => page.getByRole('link', { name: 'fulfilment' }).click()],
   channels: ['channels'],
   channel: ['channels', (page) => page.locator('tbody a').first().click()],
   consumers: ['consumers'],
+  mqtt: ['mqtt'],
+  retained: ['retained'],
   exchanges: ['exchanges'],
   exchange: ['exchanges/%2F/events?range=60'],
   'exchange-bindings': ['exchanges/%2F/events?tab=bindings', (page) => page.getByRole('textbox', { name: 'Routing key' }).fill('order.paid')],
   'exchange-publish': ['exchanges/%2F/events?tab=publish'],
   queues: ['queues'],
   queue: ['queues/%2F/orders?range=60'],
+  'queue-groups': ['queues/%2F/jobs?range=60', (page) => page.getByText(/^Due by /).last().scrollIntoViewIfNeeded()],
   'queue-bindings': ['queues/%2F/orders?tab=bindings'],
   'queue-consumers': ['queues/%2F/orders?tab=consumers'],
   'queue-unacked': ['queues/%2F/mail.welcome?tab=unacked'],
@@ -35,6 +43,11 @@ const kPages = {
   stream: ['queues/%2F/audit.trail?range=60'],
   messages: ['messages/%2F/invoices', (page) => page.locator('button.link').nth(2).click()],
   'messages-filter': ['messages/%2F/invoices?m.header=attempt%3D1&m.body=EUR'],
+  failed: ['failed'],
+  search: ['search'],
+  watch: ['watch'],
+  shovels: ['shovels'],
+  moving: ['moving'],
   nodes: ['nodes'],
   node: ['nodes', (page) => page.locator('tbody a').first().click()],
   backups: ['backups'],
@@ -44,6 +57,7 @@ const kPages = {
   vhost: ['vhosts/%2F'],
   users: ['users'],
   user: ['users/shop'],
+  logins: ['logins'],
   policies: ['policies'],
   simulator: ['policies?tab=simulator', simulate],
   limits: ['limits'],
@@ -51,7 +65,7 @@ const kPages = {
   definitions: ['definitions'],
   declare: ['queues', click('button', 'Declare a queue')],
 };
-const kNarrow = ['now', 'overview', 'queues', 'queue', 'messages', 'streams', 'simulator', 'logs', 'users', 'definitions'];
+const kNarrow = ['now', 'overview', 'queues', 'queue', 'queue-groups', 'messages', 'failed', 'streams', 'simulator', 'logs', 'users', 'definitions'];
 
 async function simulate(page) {
   await page.getByLabel('Name', { exact: true }).fill('short-lived');
@@ -61,7 +75,7 @@ async function simulate(page) {
   await page.getByLabel('Definition: value 1').fill('60000');
   await page.getByLabel('Definition: name 2').fill('max-length');
   await page.getByLabel('Definition: value 2').fill('50000');
-  await page.getByRole('region', { name: 'What the policy would change' }).first().waitFor();
+  await page.getByRole('region', { name: 'What the policy would change' }).first().evaluate((part) => part.scrollIntoView({ block: 'end' }));
 }
 
 async function take(page, name, file) {
@@ -78,7 +92,7 @@ async function take(page, name, file) {
 
 const kWarm = 65_000; // milliseconds of load, so that charts have something to show
 const wanted = process.argv.length > 3 ? process.argv.slice(3) : Object.keys(kPages);
-const broker = await Broker.start();
+const broker = await Broker.start(['nodename=rabbit@localhost', `mqtt.listeners.tcp.default=127.0.0.1:${await freePort()}`]);
 const browser = await openBrowser();
 let scene;
 try {
