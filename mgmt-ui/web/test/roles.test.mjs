@@ -91,6 +91,8 @@ for (const tag of ['monitoring', 'management', 'policymaker', 'administrator']) 
     const pages = page.getByRole('navigation', { name: 'Pages' });
     const asked = [];
     page.on('response', (answer) => answer.status() >= 400 && asked.push(answer.url()));
+    // This entry appears only after the node has answered.
+    await pages.getByRole('link', { name: 'MQTT clients' }).waitFor();
     const offered = [];
     for (const entry of await pages.getByRole('link').all()) {
       await entry.click();
