@@ -45,8 +45,9 @@ def dependencies_of(root: Path) -> str:
     (root.parent / "debian").mkdir()
     (root.parent / "debian/control").write_text("Source: coney\n")
     own = root / "usr/lib/coney"
-    return output("dpkg-shlibdeps", "-O", "--warnings=0", "--ignore-missing-info", f"-l{own}", *files_in(own),
-                  *files_in(root / "usr/bin"), folder=root.parent).removeprefix("shlibs:Depends=")
+    found = output("dpkg-shlibdeps", "-O", "--warnings=0", "--ignore-missing-info", f"-l{own}", *files_in(own),
+                   *files_in(root / "usr/bin"), folder=root.parent).removeprefix("shlibs:Depends=")
+    return ", ".join(each for each in found.split(", ") if not RENAMED.match(each))
 
 
 def checksums(algorithm: str, files: list[Path], folder: Path) -> str:

@@ -50,7 +50,8 @@ def write_list(libraries: Iterable[Path], documents: Path) -> Path:
     shutil.copytree("/usr/share/common-licenses", documents / "licences/common-licenses")
     lines = ["# Third-party parts\n",
              "The directory `licences` has the full terms of each part. The parts are unchanged source packages of",
-             "Debian (`apt-get source NAME=VERSION`), or packages of npm.\n",
+             "Debian (`apt-get source NAME=VERSION`), or packages of npm. The table names the licence of most files",
+             "of each source package. Its library may have another one, such as the LGPL for libidn2.\n",
              "| Part | Version | Main licence |", "|---|---|---|"]
     for part in sorted(parts.values()):
         shutil.copyfile(part.text, documents / "licences" / part.name)
