@@ -98,10 +98,10 @@ bool MessageSorter::sort_lane(QueueLevel level, MessageLane& lane, bool takes_fr
     unsorted.erase(*place);
     progress.due.erase(*place);
     const MessageLane::Entry& entry = *lane.find(*place);
-    // A restore flags all messages, which is not worth any memory without other priorities.
-    const bool was_out = entry.counts().acquired != 0 ||
-                         (entry.redelivered() && lanes_.parked_count() + lanes_.ready_count() !=
-                                                     lane.parked_count() + lane.ready_count());
+    // A restore flags all messages, and each group that begins with such a one takes more memory.
+    constexpr std::uint64_t kFewGroups = 16'384;
+    const bool was_out =
+        entry.counts().acquired != 0 || (entry.redelivered() && order_.group_count() < kFewGroups);
     order_.add(at_level(level, *place),
                {key_of(*entry.message), due_time(*entry.message), was_out});
   }
