@@ -15,9 +15,13 @@ inline constexpr std::string_view kDeliveryTimeHeader = "x-opt-delivery-time";
 
 // A quick test that is false for nearly all messages without that header.
 inline bool may_have_delivery_time(const Message& message) {
+  // The byte with the name's length is much rarer than its first letter.
+  constexpr std::string_view kEncoded = "\023x-opt-delivery-time";
+  static_assert(kEncoded.substr(1) == kDeliveryTimeHeader &&
+                kEncoded[0] == std::ssize(kDeliveryTimeHeader));
   const std::string_view header = message.header();
   return header.size() > amqp::kContentHeaderSize + kDeliveryTimeHeader.size() &&
-         header.find(kDeliveryTimeHeader) != std::string_view::npos;
+         header.find(kEncoded) != std::string_view::npos;
 }
 
 // Reads ISO 8601 with an offset, or decimal milliseconds. Fractions of a millisecond round up.
