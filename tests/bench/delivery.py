@@ -55,7 +55,9 @@ def main() -> None:
     figures.below("each of a million groups", (grouped - plain) / groups, "B", 100)
     times = (tomorrow + random.getrandbits(26) for _ in range(waiting))
     memory = memory_with({"x-delivery-time-header": "label"}, times, waiting)
-    figures.below("a node with ten million waiting messages", memory / 1e6, "MB", 100)
+    empty = memory_with({}, iter(()), 0)
+    figures.below(f"ten million waiting messages, beyond a node's {empty / 1e6:.0f} MB", (memory - empty) / 1e6,
+                  "MB", 100)
 
 
 if __name__ == "__main__":
