@@ -82,7 +82,7 @@ v10::Entries Notes::add(MessageId id) {
 void Notes::check(MessageId id, const v10::Delivery& delivery) {
   const bool may_repeat = queue_.is_target || world_.ledger[id].is_relayed;
   if (queue_.settings.type != QueueType::kQuorum || may_repeat || world_.may_be_gone(queue_) ||
-      world_.has_restored_most_disks || queue_.has_lost_majority || world_.has_lost_only_log)
+      world_.has_restored_most_disks || world_.may_have_holes(queue_))
     return;
   std::vector<Time>& notes = queue_.copies[id].notes;
   for (std::size_t n = 0; n != notes.size(); ++n) {
