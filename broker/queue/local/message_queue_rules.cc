@@ -7,7 +7,7 @@
 namespace coney {
 
 bool MessageQueue::has_room_for_order(std::uint64_t bytes) {
-  constexpr std::uint64_t kAlwaysAllowed = 16 << 10;
+  constexpr std::uint64_t kAlwaysAllowed = 128 << 10;
   return bytes < kAlwaysAllowed || journal_.cache().has_room_for_index(bytes);
 }
 
