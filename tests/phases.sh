@@ -429,7 +429,7 @@ phase_arm64() {
       install /dev/stdin "$emulated/${program##*/}"
   done
   "$emulated/coney_persistence_tests" --gtest_brief=1
-  export CONEY_BINARY=$emulated/coney
+  export CONEY_BINARY=$emulated/coney CONEY_SLOWDOWN=5
   suites golden pika amqp10-messages
   suites stomp --script=--quick
   python3 -B conformance/mqtt/check.py --quick
