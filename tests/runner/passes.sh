@@ -1,12 +1,15 @@
 # Remembers the sources with which each phase has passed. A pass is an empty file that is named for the
-# fingerprint of these sources, so it holds in every checkout and on every branch that has them.
+# fingerprint of these sources, so it holds in every checkout and on every branch that has them. Passes reach
+# other machines through a file of the repository, whose lines name a system, a phase and a fingerprint.
 #
 # REQUIRES: `cache` names a folder, `last_checked` a commit, and the array `definitions` the scripts that define
 # the phases. `unread_by PHASE`, `also_read_by PHASE` and `watched_by PHASE` print paths of the repository,
 # separated by blanks.
 
-passes=$cache/passes/$(source /etc/os-release && echo "$ID-${VERSION_ID:-}")
-prose=(':!*.md' ':!docs' ':!tests/marks.sh')  # A change of these files alone repeats no phase.
+system=$(source /etc/os-release && echo "$ID-${VERSION_ID:-}")
+passes=$cache/passes/$system
+shared_passes=tests/passes.txt
+prose=(':!*.md' ':!docs' ':!tests/marks.sh' ":!$shared_passes")  # A change of these files alone repeats no phase.
 
 # in_snapshot GIT_ARGUMENT...: runs Git on the files as they were at the last take_snapshot.
 in_snapshot() {
@@ -54,8 +57,12 @@ fingerprints() { # fingerprints PHASE
   [ -z "$(watched_by "$1")" ] || watched_fingerprint "$1"
 }
 
+is_known_pass() { # is_known_pass PHASE FINGERPRINT
+  [ -e "$passes/$1/$2" ] || grep -qsxF "$system $1 $2" $shared_passes
+}
+
 has_passed() { # has_passed PHASE
-  [ -e "$passes/$1/$(sources_fingerprint "$1")" ] && [ -z "$(failed_seed "$1")" ]
+  is_known_pass "$1" "$(sources_fingerprint "$1")" && [ -z "$(failed_seed "$1")" ]
 }
 
 # has_changed_folders PHASE: whether its folders differ from the commit `last_checked`. They do if this
@@ -69,7 +76,24 @@ has_changed_folders() {
 }
 
 has_passed_with_folders() { # has_passed_with_folders PHASE
-  [ -e "$passes/$1/$(watched_fingerprint "$1")" ]
+  is_known_pass "$1" "$(watched_fingerprint "$1")"
+}
+
+# share_passes PHASE...: replaces this system's shared passes by those that hold for the present sources.
+share_passes() {
+  local name fingerprint lines
+  lines=$(
+    grep -sv "^$system " $shared_passes || true
+    for name in "$@"; do
+      [ -z "$(failed_seed "$name")" ] || continue
+      for fingerprint in $(fingerprints "$name"); do
+        ! is_known_pass "$name" "$fingerprint" || echo "$system $name $fingerprint"
+      done
+    done
+  )
+  mkdir -p "${shared_passes%/*}"
+  printf '%s' "$lines" | LC_ALL=C sort >$shared_passes
+  echo "$shared_passes has $(wc -l <$shared_passes) passes."
 }
 
 # forget_pass PHASE: a phase that starts, and then fails or is interrupted, has not passed.

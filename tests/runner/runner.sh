@@ -201,7 +201,7 @@ check_request() { # check_request PHASE...
   fi
 }
 
-# run_tests [list | status | feature [--again] | all [--again] | PHASE...]: without arguments it runs the gate.
+# run_tests [list | status | share | feature [--again] | all [--again] | PHASE...]: without arguments it runs the gate.
 # Only `feature` and `all` skip what has passed, and they do not in CI.
 run_tests() {
   local chosen=("$@") again=yes run_began=$SECONDS snapshot
@@ -209,7 +209,7 @@ run_tests() {
   mkdir -p $logs
   results=$(mktemp -d)
   trap 'wait; rm -r "$results"' EXIT
-  [ "$*" = status ] || redate_restored_files
+  [[ $* =~ ^(status|share)$ ]] || redate_restored_files
   touch "$results/.began"
   snapshot=$results/index
   take_snapshot
@@ -219,6 +219,11 @@ run_tests() {
   esac
   case "$*" in
     status) print_status && return ;;
+    share)
+      mapfile -t chosen < <(names_of "${feature_phases[@]}" "${further_phases[@]}")  # The gate always runs.
+      share_passes "${chosen[@]}"
+      return
+      ;;
     feature | 'feature --again') mapfile -t chosen < <(feature_names) ;;
     all | 'all --again') mapfile -t chosen < <(all_names) ;;
     '') mapfile -t chosen < <(names_of "${gate_phases[@]}") ;;

@@ -3,6 +3,7 @@
 import os
 import pathlib
 import re
+import shutil
 import signal
 import subprocess
 import tempfile
@@ -236,6 +237,47 @@ class Feature(Checkout):
     def test_counts_every_folder_as_changed_if_the_clone_lacks_the_checked_commit(self):
         self.git("tag", "--delete", "checked")
         self.assertEqual(self.phases_run("feature"), ["deep", "slow"])
+
+
+class SharedPasses(Checkout):
+    def share_with_another_machine(self):
+        self.assertEqual(self.dev("share")[0], 0)
+        self.commit()
+        shutil.rmtree(self.home / "cache")
+
+    def test_another_machine_runs_the_gate_and_what_has_not_passed(self):
+        self.dev("all", slow="false")
+        self.share_with_another_machine()
+        self.assertEqual(self.phases_run("all"), ["build", "quick", "slow"])
+        self.share_with_another_machine()
+        self.assertEqual(list(self.status()), ["build", "quick"])
+        self.assertEqual(self.phases_run("all", ci="true"), ALL)
+
+    def test_holds_only_for_its_sources_or_its_folders(self):
+        self.edit("mqtt/session.cc")
+        self.dev("feature")
+        self.share_with_another_machine()
+        self.edit("core/queue.cc")
+        self.assertEqual(list(self.status()), ALL)
+        self.assertEqual(self.phases_run("feature"), ["deep"])
+
+    def test_a_failure_overrules_it_and_takes_it_out_of_the_file(self):
+        self.dev("all")
+        self.share_with_another_machine()
+        self.dev("deep", deep="false")
+        self.assertIn("deep", self.status())
+        self.share_with_another_machine()
+        self.assertIn("deep", self.status())
+
+    def test_the_passes_of_another_system_stay_and_do_not_count(self):
+        self.dev("all")
+        self.share_with_another_machine()
+        file = self.folder / "tests/passes.txt"
+        foreign = re.sub(r"^\S+", "other-1", file.read_text(), flags=re.MULTILINE)
+        file.write_text(foreign)
+        self.assertEqual(list(self.status()), ALL)
+        self.dev("share")
+        self.assertEqual(file.read_text(), foreign)
 
 
 class SideBySide(Checkout):
