@@ -135,7 +135,7 @@ SUITES = (
           own_brokers=True),
     Suite("logins", "logins by HTTP, OAuth 2 and LDAP",
           ((*PYTHON, "check.py", "by_http", "in_cluster", "lasting", "publishing", "sharing"),
-           (*PYTHON, "check.py", "by_token", "by_ldap", "image_layout"),
+           (*PYTHON, "check.py", "by_token", "by_ldap", "image_layout", "late"),
            (*PYTHON, "over_amqp10.py"), (*PYTHON, "over_streams.py")),
           INSTALL_PYTHON, ("requirements.txt",), NEEDS_TO_BUILD_PROTON, servers=(SLAPD,), own_brokers=True),
     Suite("stomp", "STOMP over raw sockets: the protocol, the settings, logins and a cluster",

@@ -26,7 +26,7 @@ void SessionHold::claim(SessionRecord wanted, bool clean_start,
                         const std::function<void(bool)>& then) {
   stalls_ = session_.service().stalls(session_.scope().shard().now());
   Shard& shard = session_.scope().shard();
-  const auto delay = shard.is_in_cluster() ? session_.connection().age_of_connect().count() : 0;
+  const auto delay = session_.connection().age_of_connect().count();
   const std::uint64_t came_at = shard.wall_time() - static_cast<std::uint64_t>(delay);
   nonce_ = nonce_of_claim(came_at, wanted.node, ++claims_of_process);
   const auto claim = std::make_shared<SessionClaim>(

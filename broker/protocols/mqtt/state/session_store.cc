@@ -259,8 +259,7 @@ void SessionStore::decide(const ClaimPtr& claiming, std::uint64_t read_at) {
 }
 
 // The client may have given up and written this record through another node. Its socket shows that,
-// unless the network has failed. Then only the times tell. The two nodes' clocks may differ, so the
-// leader's clock has to agree.
+// unless the network has failed.
 void SessionStore::look_at_client(const ClaimPtr& claiming, std::uint64_t read_at) {
   const KeyedIndex::Entry* entry = table_.entry_of(claiming->claim.client_id);
   const std::uint64_t epoch = claiming->checked_epoch = entry->version.epoch;
@@ -269,9 +268,6 @@ void SessionStore::look_at_client(const ClaimPtr& claiming, std::uint64_t read_a
   const bool has_overtaken = is_recent && epoch != claiming->first_epoch &&
                              epoch >= table_.log->first_live_epoch() && !entry->is_tombstone &&
                              !table_.nodes.is_own(record_of(entry).node);
-  if (has_overtaken && !came_before(*entry, claiming->came_at_uptime + kSimultaneous) &&
-      is_after(*entry, claiming->claim.came_at) && !is_after(*entry, shard_.wall_time()))
-    return claiming->answer(std::nullopt);
   const auto go_on = table_.if_alive([this, claiming, read_at] { decide(claiming, read_at); });
   claiming->claim.look_at_client(shard_.back_here<Claimant>([=](Claimant client) {
     const bool yields = client == Claimant::kHasLeft
@@ -306,10 +302,15 @@ void SessionStore::note_holder(Claiming& claiming) const {
   claiming.seen_at = shard_.uptime();
 }
 
-// While a claim is held up, as by a partition, its client may give up and connect to another node.
-// That connection may be newer, unless two clocks deny it. A refused client tries again.
+// While a CONNECT waits in a backlog, for its login or for a majority, its client may give up and
+// connect again. That connection is newer if both its node's clock and the leader's say so. After a
+// fault it may be newer unless both deny it. A refused client tries again.
 bool SessionStore::is_overtaken(const Claiming& claiming) const {
   const KeyedIndex::Entry* entry = table_.entry_of(claiming.claim.client_id);
+  if (entry && !entry->is_tombstone && is_after(*entry, claiming.claim.came_at) &&
+      !is_after(*entry, shard_.wall_time()) &&
+      !came_before(*entry, claiming.came_at_uptime + kSimultaneous))
+    return true;
   if (entry && entry->version.epoch >= claiming.yields_from && claiming.version == KeyVersion{})
     return true;
   // A node that has only just read the log cannot tell the age of a record.
