@@ -110,6 +110,8 @@ void MessageCopier::copy(const Payload& messages) {
 
 void MessageCopier::end_copy() {
   is_copying_ = false;
+  // The copy may end in front of the messages that this replica has delivered in a lost history.
+  for (auto& lane : queue_.lanes().storages()) lane.storage->limit_mark();
   queue_.changed();
   log::info(log::Category::kQueue,
             "queue '{}' in vhost '{}': the copy is complete, {} messages are here",
