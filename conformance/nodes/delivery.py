@@ -1,5 +1,6 @@
 """Groups and delivery times hold for messages on disk, across restarts and changes of leader."""
 
+import itertools
 import pathlib
 import sys
 import time
@@ -12,14 +13,16 @@ from conformance.broker import Broker
 from conformance.checks import check, expect, run_all
 from conformance.nodes.scene import EVERY_NODE, await_view, cluster, coneyctl, refusal, run, until, without
 from conformance.nodes.small_nodes import QUORUM, SMALL, await_room, channel_of
+from conformance.waiting import PATIENCE
 
 GROUPS = {"x-group-by": "header:account"}
+RANKED = GROUPS | {"x-max-priority": 9}
 BLOCKED = [f"a{number}" for number in range(3000)]  # Their bodies exceed the memory limit.
 
 
-def publish(channel, queue, names, **headers):
+def publish(channel, queue, names, priority=None, **headers):
     for name in names:
-        properties = pika.BasicProperties(delivery_mode=2, headers={"account": name[0], **headers})
+        properties = pika.BasicProperties(delivery_mode=2, priority=priority, headers={"account": name[0], **headers})
         channel.basic_publish("", queue, name.ljust(50_000), properties)
 
 
@@ -40,6 +43,12 @@ def take_all(channel, queue, acks=False):
         if acks:
             channel.basic_ack(got[0].delivery_tag)
     return names
+
+
+def consume(channel, queue, count):
+    """Takes so many messages without acknowledgements, and names them as take_all() does."""
+    deliveries = itertools.islice(channel.consume(queue, auto_ack=True, inactivity_timeout=PATIENCE), count)
+    return [body.decode().strip() + "!" * method.redelivered for method, _, body in deliveries]
 
 
 def await_counts(node, queue, **counts):
@@ -119,9 +128,50 @@ def priority():
     publish(channel, "ranked", ["a0"])
     expect(take_all(channel, "ranked"), ["a0"])
     channel.basic_reject(1)
-    channel.basic_publish("", "ranked", "a1", pika.BasicProperties(priority=9, headers={"account": "a"}))
+    publish(channel, "ranked", ["a1"], 9)
     coneyctl("transfer_leadership", "ranked", cluster.name_of(1))
     expect(take_all(channel, "ranked", acks=True), ["a0!", "a1"])
+
+
+@check("a requeued message also stays in front when its successor is offered in the same moment")
+def offers():
+    with Broker() as broker:
+        channel = channel_of(broker)
+        channel.queue_declare("q", durable=True, arguments=RANKED)
+        publish(channel, "q", ["a0"], 1)
+        expect(take_all(channel, "q"), ["a0"])
+        channel.basic_reject(1)
+        publish(channel, "q", ["a1"], 8)
+        expect(consume(channel, "q", 2), ["a0!", "a1"])
+
+
+@check("a message that was unacknowledged in a crash stays in front, also behind a backlog on disk")
+def crash_with_priorities():
+    with Broker(settings=[SMALL]) as broker:
+        channel = channel_of(broker)
+        channel.queue_declare("q", durable=True, arguments=RANKED)
+        publish(channel, "q", BLOCKED, 1)
+        channel.confirm_delivery()
+        publish(channel, "q", ["b0"], 1)
+        await_counts(broker, "q", ready=3001)
+        expect(take_all(channel, "q"), ["a0", "b0"])
+        publish(channel, "q", ["b1"], 8)
+        broker.crash()
+        broker.restart()
+        expect(take_all(channel_of(broker), "q"), ["a0!", "b0!"])
+
+
+@check("a dead letter joins its group as a published message does")
+def dead_letter():
+    with Broker() as broker:
+        channel = channel_of(broker)
+        channel.queue_declare("q", durable=True, arguments=RANKED)
+        channel.queue_declare("source", arguments={"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "q"})
+        publish(channel, "q", ["a0", "a1"], 8)
+        publish(channel, "source", ["a2"], 1)
+        channel.basic_reject(channel.basic_get("source")[0].delivery_tag, requeue=False)
+        await_counts(broker, "q", ready=3)
+        expect([name.rstrip("!") for name in take_all(channel, "q", acks=True)], ["a0", "a1", "a2"])
 
 
 @check("a policy for retries reaches classic queues only if it says so, and senseless rules are refused")

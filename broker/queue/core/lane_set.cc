@@ -29,10 +29,13 @@ MessageLane* LaneSet::first_returned() {
   return first;
 }
 
+// An offer (message_choice.h) has a turn beyond the end of its lane. Offers keep their order, which
+// has already taken the priorities into account.
 MessageLane* LaneSet::next_returned() {
   if (returns_first_) return first_returned();
   for (UpperLane& upper : upper_) {
-    if (upper.lane->has_returned()) return upper.lane.get();
+    if (!upper.lane->has_returned()) continue;
+    return upper.lane->next_turn() < upper.lane->end() ? upper.lane.get() : first_returned();
   }
   return lowest_.has_returned() ? &lowest_ : nullptr;
 }

@@ -98,14 +98,18 @@ bool MessageSorter::sort_lane(QueueLevel level, MessageLane& lane, bool takes_fr
     unsorted.erase(*place);
     progress.due.erase(*place);
     const MessageLane::Entry& entry = *lane.find(*place);
-    // A restore flags all messages, and each group that begins with such a one takes more memory.
-    constexpr std::uint64_t kFewGroups = 16'384;
-    const bool was_out =
-        entry.counts().acquired != 0 || (entry.redelivered() && order_.group_count() < kFewGroups);
-    order_.add(at_level(level, *place),
-               {key_of(*entry.message), due_time(*entry.message), was_out});
+    const std::uint64_t due = due_time(*entry.message);
+    const bool was_out = *place < progress.first_end && due == 0 && seems_delivered(entry);
+    order_.add(at_level(level, *place), {key_of(*entry.message), due, was_out});
   }
   return true;
+}
+
+// A dead letter brings its counts along, and a restore flags all messages. So this can hold for a
+// whole backlog, and each group that begins with such a message takes more memory.
+bool MessageSorter::seems_delivered(const MessageLane::Entry& entry) const {
+  constexpr std::uint64_t kFewGroups = 16'384;
+  return (entry.counts().acquired != 0 || entry.redelivered()) && order_.group_count() < kFewGroups;
 }
 
 // ---- delivering ----

@@ -77,6 +77,7 @@ class MessageSorter {
     return looks_at_all_ || rules_.are_set() || order_.timetable().size() != 0;
   }
   std::uint64_t due_time(const Message& message) const;
+  bool seems_delivered(const MessageLane::Entry& entry) const;
   void count_out();
   static void park_claimed(MessageLane& lane, Progress& progress);
   bool sort_lane(QueueLevel level, MessageLane& lane, bool takes_fresh);

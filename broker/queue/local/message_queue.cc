@@ -450,6 +450,10 @@ void MessageQueue::restore(std::vector<RecoveredLane>& lanes, std::optional<Grou
   core_.choice().start_without_credit();
   lanes_.restore(lanes);
   restore_annotations(lanes);
+  if (core_.choice().sorter()) {  // It has begun before all lanes were there.
+    core_.choice().start_over();
+    core_.follow_rules();
+  }
   core_.expire();
   used();
   changed();
