@@ -35,7 +35,7 @@ void SessionHold::claim(SessionRecord wanted, bool clean_start,
   const bool has_paused = shard.connections().recent_pause().count() != 0;
   claim->follows_pause = has_paused && shard.is_in_cluster() &&
                          !session_.connection().is_fresh(shard.connections().since_pause());
-  claim->is_abandoned = (has_paused || shard.is_in_cluster()) &&
+  claim->is_abandoned = (has_paused || delay != 0 || shard.is_in_cluster()) &&
                         session_.connection().claimant() == Claimant::kHasLeft;
   claim->look_at_client = session_.later<std::function<void(Claimant)>>(
       [this](const auto& answer) { answer(session_.connection().claimant()); });

@@ -179,6 +179,7 @@ struct SessionStore::Claiming {
   std::uint64_t seen_at = 0;
   std::uint64_t came_at_uptime = 0;
   std::uint64_t yields_from = UINT64_MAX;  // A claim with such an epoch may be newer.
+  std::uint64_t unseen_from = UINT64_MAX;  // Such an epoch has appeared while the CONNECT waited.
   std::uint64_t first_epoch = 0;           // Of the record that the node knew when the claim came.
   std::uint64_t checked_epoch = 0;         // Of the record for which it has looked at its client.
   bool knows_queues = false;
@@ -208,7 +209,12 @@ void SessionStore::claim(SessionClaim claim,
   if (claiming->claim.is_abandoned) claiming->yields_from = earlier_epochs_.front();
   note_holder(*claiming);
   claiming->first_epoch = claiming->seen.epoch;
-  claiming->came_at_uptime = shard_.uptime() - (shard_.wall_time() - claiming->claim.came_at);
+  const std::uint64_t age = shard_.wall_time() - claiming->claim.came_at;
+  claiming->came_at_uptime = shard_.uptime() - age;
+  if (age > kHeldUp) {
+    const std::size_t seconds = std::min<std::size_t>(age / 1000 + 1, earlier_epochs_.size() - 1);
+    claiming->unseen_from = earlier_epochs_[earlier_epochs_.size() - 1 - seconds];
+  }
   const auto waited = (shard_.now() - claiming->claim.made_at) / std::chrono::milliseconds(1);
   if (waited > 0)
     claiming->seen_at -= std::min(claiming->seen_at, static_cast<std::uint64_t>(waited));
@@ -303,14 +309,18 @@ void SessionStore::note_holder(Claiming& claiming) const {
 }
 
 // While a CONNECT waits in a backlog, for its login or for a majority, its client may give up and
-// connect again. That connection is newer if both its node's clock and the leader's say so. After a
-// fault it may be newer unless both deny it. A refused client tries again.
+// connect again. That connection is newer if the leader's clock allows it, and either its own
+// node's clock or its epoch says so. After a fault it may be newer unless both clocks deny it. A
+// refused client tries again.
 bool SessionStore::is_overtaken(const Claiming& claiming) const {
   const KeyedIndex::Entry* entry = table_.entry_of(claiming.claim.client_id);
-  if (entry && !entry->is_tombstone && is_after(*entry, claiming.claim.came_at) &&
-      !is_after(*entry, shard_.wall_time()) &&
-      !came_before(*entry, claiming.came_at_uptime + kSimultaneous))
-    return true;
+  if (entry && !entry->is_tombstone && entry->version.nonce != claiming.claim.nonce &&
+      !came_before(*entry, claiming.came_at_uptime + kSimultaneous)) {
+    if (is_after(*entry, claiming.claim.came_at) && !is_after(*entry, shard_.wall_time()))
+      return true;
+    if (entry->version.epoch >= std::max(claiming.unseen_from, table_.log->first_live_epoch()))
+      return true;
+  }
   if (entry && entry->version.epoch >= claiming.yields_from && claiming.version == KeyVersion{})
     return true;
   // A node that has only just read the log cannot tell the age of a record.
