@@ -4,17 +4,20 @@ Callgrind counts the instructions of all threads. The memory is the peak of a fr
 CONEY_SEED chooses the numbers, the names and their order.
 """
 
+import contextlib
 import functools
 import os
 import pathlib
 import random
 import re
+import sqlite3
 import subprocess
 import tempfile
 
 from conformance.broker import Broker
 from conformance.checks import check
 from conformance.modules import SHARED
+from conformance.waiting import until
 
 from .fields import FIELDS, Field
 from .stage import MIB, Place
@@ -38,12 +41,20 @@ class CountedBroker:
         dump.unlink()
         return count
 
+    def has_audited_deletion(self, vhost: str) -> bool:
+        """Reads the file, because a request would be counted."""
+        file = next(self.place.broker.directory.rglob("audit.sqlite"))
+        query = "SELECT 1 FROM entries WHERE kind = 'vhost' AND action = 'deleted' AND name = ?"
+        with contextlib.closing(sqlite3.connect(f"{file.as_uri()}?mode=ro", uri=True)) as audit:
+            return audit.execute(query, (vhost,)).fetchone() is not None
+
     def work_for(self, field: Field, names: list[str]) -> int:
-        """Includes the deletion of all that the client has made."""
+        """Includes the deletion of all that the client has made, and the audit log, which is written later."""
         self.take_count()
         with self.place.add_vhost() as place:
             field(place, names)
         place.http("DELETE", "vhosts", place.vhost)
+        until("the audit log", lambda: self.has_audited_deletion(place.vhost), 0.1)
         return self.take_count()
 
 
