@@ -355,7 +355,12 @@ void KeyedLog::on_slice(const BrowseSlice& slice) {
     is_loaded_ = false;
     return read();
   }
-  if (slice.time != 0) leaders_clock_ = slice.time - shard_.uptime();
+  if (slice.time != 0) {
+    constexpr std::uint64_t kJump = 400;  // Milliseconds.
+    if (leaders_clock_ && slice.time > leaders_time_at(shard_.uptime()) + kJump)
+      clock_jumped_at_ = shard_.uptime();
+    leaders_clock_ = slice.time - shard_.uptime();
+  }
   if (slice.is_damaged) {
     log::error(log::Category::kStorage, "{} messages of queue '{}' in vhost '{}' are damaged",
                slice.in_chunk, queue_name_, vhost_);
@@ -405,6 +410,7 @@ void KeyedLog::replace_index(KeyedIndex rebuilt) {
   const KeyedIndex old = std::exchange(index_, std::move(rebuilt));
   is_loaded_ = true;
   first_live_epoch_ = index_.next_epoch();
+  loaded_at_ = shard_.uptime();
   last_stamp_ = std::min(last_stamp_, KeyVersion{index_.end(), last_stamp_.nonce});
   while (!own_stamps_.empty() && own_stamps_.back() > last_stamp_) own_stamps_.pop_back();
   ++rebuilds_;

@@ -51,10 +51,14 @@ class KeyedLog : public std::enable_shared_from_this<KeyedLog> {
   // Entries with a lower epoch were there when this node last read the whole log, so they may come
   // from a backup or from another history.
   std::uint64_t first_live_epoch() const { return first_live_epoch_; }
+  // The uptime of that reading.
+  std::uint64_t loaded_at() const { return loaded_at_; }
   // The milliseconds by which the clock of the log's leader is ahead, or 0 if the clocks agree.
   std::int64_t clock_difference() const;
   // It is early by the time that the leader's last answer took to arrive.
   std::uint64_t leaders_time_at(std::uint64_t uptime);
+  // The uptime at which this node has last seen the leader's time jump forward.
+  std::uint64_t clock_jumped_at() const { return clock_jumped_at_; }
   // So many bytes wait to be stored that nobody should begin further work that writes.
   bool is_full() const;
   // For any thread: the log is full, or needs a disk that has an alarm.
@@ -157,7 +161,7 @@ class KeyedLog : public std::enable_shared_from_this<KeyedLog> {
   std::shared_ptr<const QueuePulse> pulse_;
   std::uint64_t read_changes_ = 0, read_history_ = 0;  // Of the pulse.
   bool has_failed_round_ = false;
-  std::uint64_t first_live_epoch_ = 0;
+  std::uint64_t first_live_epoch_ = 0, loaded_at_ = 0, clock_jumped_at_ = 0;
   std::optional<std::uint64_t> leaders_clock_;  // Its time minus this shard's uptime.
   KeyVersion last_stamp_;
   // The uptime and the log's end at the last ticks, and this node's stamps since. Both ascend.

@@ -16,6 +16,7 @@ namespace {
 
 // All are milliseconds.
 constexpr std::uint64_t kTryAgain = 100, kForClaim = 9000, kHeldUp = 400, kSimultaneous = 48;
+constexpr std::uint64_t kRecentSeconds = 7;
 
 // By the clock of the node that has written the record.
 bool is_after(const KeyedIndex::Entry& entry, std::uint64_t time) {
@@ -181,7 +182,7 @@ struct SessionStore::Claiming {
   std::uint64_t yields_from = UINT64_MAX;  // A claim with such an epoch may be newer.
   std::uint64_t unseen_from = UINT64_MAX;  // Such an epoch has appeared while the CONNECT waited.
   std::uint64_t first_epoch = 0;           // Of the record that the node knew when the claim came.
-  std::uint64_t checked_epoch = 0;         // Of the record for which it has looked at its client.
+  std::uint64_t checked_epoch = 0;         // Of the last record that it was compared with.
   bool knows_queues = false;
   bool has_read_again = false;
   KeyVersion predecessor{};
@@ -205,16 +206,13 @@ void SessionStore::claim(SessionClaim claim,
   assert(claim.nonce % 2 == 0);
   table_.holders[claim.nonce] = {claim.client_id};
   const auto claiming = std::make_shared<Claiming>(Claiming{std::move(claim), std::move(then)});
-  if (claiming->claim.follows_pause) claiming->yields_from = earlier_epochs_.rbegin()[1];
-  if (claiming->claim.is_abandoned) claiming->yields_from = earlier_epochs_.front();
+  if (claiming->claim.follows_pause) claiming->yields_from = first_epoch_of_last(1);
+  if (claiming->claim.is_abandoned) claiming->yields_from = first_epoch_of_last(kRecentSeconds);
   note_holder(*claiming);
   claiming->first_epoch = claiming->seen.epoch;
   const std::uint64_t age = shard_.wall_time() - claiming->claim.came_at;
   claiming->came_at_uptime = shard_.uptime() - age;
-  if (age > kHeldUp) {
-    const std::size_t seconds = std::min<std::size_t>(age / 1000 + 1, earlier_epochs_.size() - 1);
-    claiming->unseen_from = earlier_epochs_[earlier_epochs_.size() - 1 - seconds];
-  }
+  if (age > kHeldUp) claiming->unseen_from = first_epoch_of_last(age / 1000 + 1);
   const auto waited = (shard_.now() - claiming->claim.made_at) / std::chrono::milliseconds(1);
   if (waited > 0)
     claiming->seen_at -= std::min(claiming->seen_at, static_cast<std::uint64_t>(waited));
@@ -243,8 +241,12 @@ void SessionStore::decide(const ClaimPtr& claiming, std::uint64_t read_at) {
     return table_.after(kTryAgain, again);
   if (is_overtaken(*claiming)) return claiming->answer(std::nullopt);
   if (const KeyedIndex::Entry* entry = table_.entry_of(claiming->claim.client_id);
-      entry && entry->version.epoch != claiming->checked_epoch && shard_.is_in_cluster())
-    return look_at_client(claiming, read_at);
+      entry && entry->version.epoch != claiming->checked_epoch) {
+    // Only once for each record: a claim that has closed its predecessor must not yield to it.
+    claiming->checked_epoch = entry->version.epoch;
+    if (is_newer(*entry, *claiming)) return claiming->answer(std::nullopt);
+    if (shard_.is_in_cluster()) return look_at_client(claiming, read_at);
+  }
   // An answer that has waited out a pause or a partition lacks the claims of that time.
   claiming->has_read_again = !claiming->has_read_again && shard_.uptime() > read_at + kHeldUp;
   if (claiming->has_read_again) return table_.after(0, again);
@@ -268,9 +270,9 @@ void SessionStore::decide(const ClaimPtr& claiming, std::uint64_t read_at) {
 // unless the network has failed.
 void SessionStore::look_at_client(const ClaimPtr& claiming, std::uint64_t read_at) {
   const KeyedIndex::Entry* entry = table_.entry_of(claiming->claim.client_id);
-  const std::uint64_t epoch = claiming->checked_epoch = entry->version.epoch;
+  const std::uint64_t epoch = entry->version.epoch;
   claiming->knows_queues = false;
-  const bool is_recent = epoch >= earlier_epochs_.front();
+  const bool is_recent = epoch >= first_epoch_of_last(kRecentSeconds);
   const bool has_overtaken = is_recent && epoch != claiming->first_epoch &&
                              epoch >= table_.log->first_live_epoch() && !entry->is_tombstone &&
                              !table_.nodes.is_own(record_of(entry).node);
@@ -308,19 +310,29 @@ void SessionStore::note_holder(Claiming& claiming) const {
   claiming.seen_at = shard_.uptime();
 }
 
-// While a CONNECT waits in a backlog, for its login or for a majority, its client may give up and
-// connect again. That connection is newer if the leader's clock allows it, and either its own
-// node's clock or its epoch says so. After a fault it may be newer unless both clocks deny it. A
-// refused client tries again.
+// It may look one second further back.
+std::uint64_t SessionStore::first_epoch_of_last(std::uint64_t seconds) const {
+  const std::size_t newest = earlier_epochs_.size() - 1;
+  return earlier_epochs_[newest - std::min<std::size_t>(seconds, newest)];
+}
+
+// While a CONNECT waits in a backlog or for its login, its client may give up and connect again.
+// That connection is newer if its node's clock or its epoch says so, unless a steady clock of the
+// leader denies it. A refused client tries again.
+bool SessionStore::is_newer(const KeyedIndex::Entry& entry, const Claiming& claiming) const {
+  const KeyedLog& log = *table_.log;
+  const std::uint64_t came_at = claiming.came_at_uptime;
+  if (entry.is_tombstone || entry.version.nonce == claiming.claim.nonce) return false;
+  if (log.clock_jumped_at() <= came_at && came_before(entry, came_at + kSimultaneous)) return false;
+  if (is_after(entry, claiming.claim.came_at) && !is_after(entry, shard_.wall_time())) return true;
+  return entry.version.epoch >= claiming.unseen_from &&
+         (entry.version.epoch >= log.first_live_epoch() || log.loaded_at() >= came_at);
+}
+
+// While a claim is held up, as by a partition, its client may give up and connect to another node.
+// That connection may be newer, unless two clocks deny it. A refused client tries again.
 bool SessionStore::is_overtaken(const Claiming& claiming) const {
   const KeyedIndex::Entry* entry = table_.entry_of(claiming.claim.client_id);
-  if (entry && !entry->is_tombstone && entry->version.nonce != claiming.claim.nonce &&
-      !came_before(*entry, claiming.came_at_uptime + kSimultaneous)) {
-    if (is_after(*entry, claiming.claim.came_at) && !is_after(*entry, shard_.wall_time()))
-      return true;
-    if (entry->version.epoch >= std::max(claiming.unseen_from, table_.log->first_live_epoch()))
-      return true;
-  }
   if (entry && entry->version.epoch >= claiming.yields_from && claiming.version == KeyVersion{})
     return true;
   // A node that has only just read the log cannot tell the age of a record.

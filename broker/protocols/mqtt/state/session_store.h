@@ -107,6 +107,8 @@ class SessionStore {
   void look_at_client(const ClaimPtr& claiming, std::uint64_t read_at);
   void learn_queues(const ClaimPtr& claiming);
   void note_holder(Claiming& claiming) const;
+  std::uint64_t first_epoch_of_last(std::uint64_t seconds) const;
+  bool is_newer(const KeyedIndex::Entry& entry, const Claiming& claiming) const;
   bool is_overtaken(const Claiming& claiming) const;
   bool came_before(const KeyedIndex::Entry& entry, std::uint64_t uptime) const;
   bool awaits_predecessor(Claiming& claiming, const std::optional<SessionRecord>& old);
@@ -128,7 +130,7 @@ class SessionStore {
   SessionEndings endings_{table_, wills_};
   OpenTokens tokens_;
   // KeyedIndex::next_epoch() in the last seconds that this node has run, the oldest first.
-  std::array<std::uint64_t, 8> earlier_epochs_{};
+  std::array<std::uint64_t, 64> earlier_epochs_{};
   unsigned ticks_ = 0;
 };
 
