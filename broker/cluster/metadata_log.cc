@@ -108,6 +108,8 @@ void MetadataLog::process() {
   if (milliseconds() >= group_->next_tick()) group_->tick(milliseconds());
   look_after_members();
   carry_out();
+  // Another leader may discard the entries that this node has accepted.
+  if (!group_ || !group_->leads()) last_taken_.clear();
   note_leader();
   has_vote_to_hand_over_ = group_ && group_->has_vote_to_hand_over();
 }
@@ -502,7 +504,7 @@ ChangeLog::Outcome MetadataLog::commit(const Changes& changes, const Terms& term
   entry_ = 0;
   process();
   if (changes.empty() && up_to_date_ && !terms.requires_entry) {
-    if (std::exchange(was_late_, false)) pass();
+    pass();
     return Outcome::kCommitted;
   }
   if (!committed_.empty()) return Outcome::kStale;
@@ -535,9 +537,12 @@ ChangeLog::Outcome MetadataLog::advance_proposal() {
     }
     if (!reaches_majority() || now >= proposal_->give_up_at) {
       proposal_.reset();
+      pass();
       return Outcome::kNoMajority;
     }
     if (now < proposal_->again_at && proposal_->based_on == applied_) return Outcome::kPending;
+    // A new leader rejects the repetition of a proposal that its predecessor has accepted.
+    if (proposal_->again_at != Time{}) may_have_turn_ = true;
     proposal_->based_on = applied_;
     proposal_->again_at = now + kProposeAgain;
     propose();
@@ -553,12 +558,12 @@ ChangeLog::Outcome MetadataLog::take_own_entry(const Origin& origin) {
   FieldReader came(*committed_.front().payload);
   if (!committed_.front().is_snapshot) visit_origin(came, first);
   if (first != origin) {
-    was_late_ = true;
+    may_have_turn_ = true;
     return Outcome::kStale;
   }
   last_ = std::move(committed_.front());
   committed_.pop_front();
-  if (std::exchange(was_late_, false)) pass();
+  pass();
   up_to_date_ = true;
   guard_.caught_up(Clock::now());
   if (!is_current()) current_until_.store(Clock::now() + kStaleAfter, std::memory_order_relaxed);
@@ -608,8 +613,10 @@ void MetadataLog::ask_for_turn(NodeNumber node) {
   if (std::ranges::none_of(turns_, is_it)) turns_.push_back({node, Clock::now() + kLongestTurn});
 }
 
+// Gives up this node's turn, which would keep all other nodes waiting.
 void MetadataLog::pass() {
-  assert(!was_late_);
+  assert(!proposal_);
+  if (!std::exchange(may_have_turn_, false)) return;
   std::erase_if(turns_, [this](const Turn& turn) { return turn.node == self(); });
   tell_all(link_message(LinkMessage::kPass));
 }

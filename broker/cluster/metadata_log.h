@@ -209,8 +209,8 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
   std::vector<std::pair<NodeNumber, std::string>> declarations_;
   std::optional<Proposal> proposal_;
   std::uint64_t proposals_ = 0;
-  bool up_to_date_ = false;  // This incarnation has committed an entry.
-  bool was_late_ = false;
+  bool up_to_date_ = false;     // This incarnation has committed an entry.
+  bool may_have_turn_ = false;  // A leader may have rejected a proposal since the last pass().
   std::uint64_t entry_ = 0;
   Time committed_at_{};
   RaftIndex told_applied_ = 0;
@@ -219,7 +219,7 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
   StoredQueueId last_queue_{};
 
   std::deque<Turn> turns_;  // On the leader: the nodes whose proposals were rejected, in order.
-  std::map<NodeNumber, Origin> last_taken_;
+  std::map<NodeNumber, Origin> last_taken_;  // On the leader: each node's last accepted proposal.
   std::array<std::atomic<bool>, UINT8_MAX + 1> gone_{};  // By node number.
 };
 

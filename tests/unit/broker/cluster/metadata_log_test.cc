@@ -9,6 +9,7 @@
 #include <set>
 #include <thread>
 
+#include "broker/cluster/link_messages.h"
 #include "broker/cluster/recovering.h"
 #include "broker/topology/catalog_definitions.h"
 #include "tests/unit/broker/topology/running_topology.h"
@@ -122,7 +123,13 @@ class Network {
   void send(NodeNumber from, NodeNumber to, std::string message) {
     std::lock_guard lock(mutex_);
     const auto& node = nodes_[static_cast<std::size_t>(to)];
-    if (node) node->log().receive(from, std::move(message));
+    if (node && lets_pass_(kind_of(message))) node->log().receive(from, std::move(message));
+  }
+  using Filter = std::function<bool(LinkMessage kind)>;
+  // The filter sees one message at a time, and must stay valid as long as the network.
+  void filter(Filter lets_pass) {
+    std::lock_guard lock(mutex_);
+    lets_pass_ = std::move(lets_pass);
   }
 
  private:
@@ -155,6 +162,7 @@ class Network {
     return made;
   }();
   std::mutex mutex_;
+  Filter lets_pass_ = [](LinkMessage) { return true; };
   std::array<std::unique_ptr<Node>, kMostNodes + 1> nodes_;
 };
 
@@ -210,6 +218,23 @@ TEST(MetadataLog, NodesThatChangeAtTheSameTimeEndWithTheSame) {
   const Definitions one = definitions_of(network.at(1).topology().catalog());
   EXPECT_EQ(definitions_of(network.at(2).topology().catalog()), one);
   EXPECT_EQ(definitions_of(network.at(3).topology().catalog()), one);
+}
+
+// A new leader gives a turn for the repetition, and all other nodes would wait for that turn.
+TEST(MetadataLog, NodeThatHasRepeatedAProposalGivesUpItsTurn) {
+  std::atomic<int> proposals = 0;
+  std::atomic<LinkMessage> last{};
+  Network network;
+  network.filter([&](LinkMessage kind) {
+    if (kind == LinkMessage::kProposal || kind == LinkMessage::kPass) last = kind;
+    return kind != LinkMessage::kProposal || ++proposals > 1;
+  });
+  // The leader sends no proposal, so a second node is needed if the first one leads.
+  for (int node = 3; node != 1 && proposals == 0; --node) {
+    EXPECT_FALSE(network.at(node).run(queue("q" + std::to_string(node))).error);
+  }
+  EXPECT_GE(proposals, 2);
+  EXPECT_EQ(last, LinkMessage::kPass);
 }
 
 TEST(MetadataLog, NodeThatComesBackHasWhatItMissed) {
