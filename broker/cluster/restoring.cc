@@ -32,6 +32,16 @@ std::string restored_twice_text(const std::string& node) {
          "directory aside and start the node again, so that it joins";
 }
 
+std::optional<std::string> warning_of_silent_majority(std::vector<AwaitedNode> others) {
+  const std::size_t size = others.size() + 1;
+  std::erase_if(others, [](const AwaitedNode& node) { return node.is_reachable; });
+  if (2 * others.size() < size) return std::nullopt;
+  return to_string(ClusterWait{
+      "Warning: this node restores the backup without a majority. If the other nodes still have "
+      "their data, it becomes a second cluster",
+      std::move(others)});
+}
+
 // Asks the other nodes, and tells them that this node has a backup.
 class RestoreInquiry {
  public:
@@ -53,8 +63,13 @@ class RestoreInquiry {
       const RestoreRule::View view = look();
       const RestoreRule::Verdict verdict = rule_.judge(view);
       if (verdict.kind == Kind::kRefuse) return second_cluster_text(verdict.node);
-      if (verdict.kind != Kind::kWait) {
-        verdict.kind == Kind::kJoin ? steps.join(verdict.node) : answer_during(steps.restore);
+      if (verdict.kind == Kind::kJoin) {
+        steps.join(verdict.node);
+        return std::nullopt;
+      }
+      if (verdict.kind == Kind::kRestore) {
+        if (auto warning = warning_of_silent_majority(inquiry_.nodes())) steps.tell_wait(*warning);
+        answer_during(steps.restore);
         return std::nullopt;
       }
       const std::string line =

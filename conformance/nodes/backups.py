@@ -106,6 +106,7 @@ def from_cluster():
         links = free_port()
         with nodes(Restored(backup, 1, links), Peer(2, links)) as (first, second):
             expect("are not restored:\n  queue 'far'" in first.log.read_text(), True)
+            expect("restores the backup without a majority" in first.log.read_text(), True)
             second.ctl("join_cluster", first.name)
             expect(second.members(), [first.name, second.name])
             expect([drain(second, name) for name in ("near", "copied")], [[b"a", b"b"]] * 2)
