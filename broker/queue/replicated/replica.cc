@@ -489,8 +489,11 @@ void Replica::repair(QueueLevel level, PositionRange positions, const StorageErr
                   "{}: retention has deleted these messages on the other replicas", name);
     }
     if (!outcome.is_whole && copied_.has_any(level, positions)) {
+      // See may_end_repairs() for why a leader cannot always wait until it knows.
+      const bool knows = !raft_->leads() || raft_->is_established_leader();
       log::error(log::Category::kStorage,
-                 "{}: no replica has the rest of a chunk, so messages may be lost: {}", name,
+                 "{}: no replica has the rest of a chunk, so messages may be lost{}: {}", name,
+                 knows ? "" : ", unless the last entries of the log have settled them",
                  error.message);
     }
     copy_sender_.resume_soon();
