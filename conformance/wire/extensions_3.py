@@ -209,6 +209,31 @@ def _(s):
         s.call("basic.cancel", consumer_tag=tag)
 
 
+@rule("the next single active consumer first gets what a closed channel or a lost connection held")
+def _(s):
+    for arguments in ({}, QUORUM):
+        for leave in (lambda client: client.call("channel.close"), lambda client: client.drop()):
+            queue = s.queue(b"0", b"1", b"2", b"3", arguments={"x-single-active-consumer": True} | arguments)
+            first, second = s.other(), s.other()
+            first.call("basic.qos", prefetch_count=2)
+            first.consume(queue)
+            first.deliveries(2)
+            second.consume(queue)
+            leave(first)
+            expect([each.body for each in second.deliveries(4)], [b"0", b"1", b"2", b"3"])
+
+
+@rule("the next single active consumer does not wait for what a cancelled consumer holds")
+def _(s):
+    queue, second = s.queue(b"0", b"1", arguments={"x-single-active-consumer": True}), s.other()
+    s.call("basic.qos", prefetch_count=1)
+    tag = s.consume(queue)
+    s.deliveries(1)
+    second.consume(queue)
+    s.call("basic.cancel", consumer_tag=tag)
+    expect(second.wait("basic.deliver").body, b"1")
+
+
 @rule("quorum queues count deliveries in x-delivery-count")
 def _(s):
     queue = s.queue(b"x", arguments=QUORUM)

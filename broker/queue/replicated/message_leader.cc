@@ -155,7 +155,7 @@ void MessageLeader::give_back(NodeNumber node, Settlement how) {
   queue_.calls().drop_from(node);
   std::erase_if(browses_, [node](const Browse& each) { return each.proxy.node == node; });
   for (const ConsumerKey& key : queue_.core().consumers().keys()) {
-    if (LeaderConsumers::node_of(key) == node && queue_.core().cancel(key)) queue_.used();
+    if (LeaderConsumers::node_of(key) == node) queue_.cancel_consumer(key);
   }
   std::vector<QueuePosition> lost;
   queue_.core().lanes().for_each([&](QueueLevel level, MessageLane& lane) {

@@ -718,7 +718,7 @@ TEST(QueueCoreSingleActive, FullPrefetchDoesNotMoveActivity) {
   EXPECT_EQ(queue.take_log(), Log{"1:b"});
 }
 
-TEST(QueueCoreSingleActive, NextOneGetsWhatIsWaitingAtOnce) {
+TEST(QueueCoreSingleActive, NextOneGetsWhatIsWaitingWhenNothingHasComeBack) {
   World queue({.single_active_consumer = true});
   queue.consume(1, 1);
   queue.consume(2);
@@ -726,6 +726,8 @@ TEST(QueueCoreSingleActive, NextOneGetsWhatIsWaitingAtOnce) {
   queue.publish("b");
   queue.take_log();
   queue.core.cancel(World::key(1));
+  EXPECT_EQ(queue.take_log(), Log{});
+  queue.core.use_grants();
   EXPECT_EQ(queue.take_log(), Log{"2:b"});
 }
 
