@@ -310,21 +310,24 @@ void SessionStore::note_holder(Claiming& claiming) const {
   claiming.seen_at = shard_.uptime();
 }
 
-// It may look one second further back.
+// No record that this node has read in the last `seconds` has a lower epoch. The history has one
+// sample for each second, so the result may also admit the records of one second before.
 std::uint64_t SessionStore::first_epoch_of_last(std::uint64_t seconds) const {
   const std::size_t newest = earlier_epochs_.size() - 1;
   return earlier_epochs_[newest - std::min<std::size_t>(seconds, newest)];
 }
 
 // While a CONNECT waits in a backlog or for its login, its client may give up and connect again.
-// That connection is newer if its node's clock or its epoch says so, unless a steady clock of the
-// leader denies it. A refused client tries again.
+// That connection is newer if its node's clock, the leader's clock or its epoch says so, unless a
+// steady clock of the leader denies it. A refused client tries again.
 bool SessionStore::is_newer(const KeyedIndex::Entry& entry, const Claiming& claiming) const {
   const KeyedLog& log = *table_.log;
   const std::uint64_t came_at = claiming.came_at_uptime;
   if (entry.is_tombstone || entry.version.nonce == claiming.claim.nonce) return false;
   if (log.clock_jumped_at() <= came_at && came_before(entry, came_at + kSimultaneous)) return false;
   if (is_after(entry, claiming.claim.came_at) && !is_after(entry, shard_.wall_time())) return true;
+  if (!came_before(entry, came_at + kSimultaneous) && came_before(entry, shard_.uptime()))
+    return true;
   return entry.version.epoch >= claiming.unseen_from &&
          (entry.version.epoch >= log.first_live_epoch() || log.loaded_at() >= came_at);
 }
