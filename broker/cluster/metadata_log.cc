@@ -20,7 +20,6 @@ using log::Category;
 
 constexpr auto kPatience = 10s;        // How long a proposal waits for its commit.
 constexpr auto kProposeAgain = 100ms;  // Sooner if a new entry is applied.
-constexpr auto kLongestTurn = 10s;
 // How long an answer waits for the other nodes to apply its entry.
 constexpr auto kWaitForOthers = 500ms;
 constexpr auto kStaleAfter = 5s;
@@ -29,6 +28,14 @@ constexpr RaftIndex kFarBehind = 1'000;
 constexpr std::uint64_t kMostRecords = 10'000;
 
 const Payload kSnapshotPlaceholder = std::make_shared<const std::string>();
+
+// A node with a stalled disk does not use its turn, and the proposals behind it must outlast that.
+// But a large change takes long to execute again.
+std::chrono::microseconds length_of_turn(std::string_view entry) {
+  constexpr auto kShortest = 2s;
+  constexpr auto kForEachByte = 10us;
+  return std::min<std::chrono::microseconds>(kShortest + kForEachByte * entry.size(), kPatience);
+}
 
 void visit_origin(auto& fields, auto& origin) {
   fields(origin.node);
@@ -593,7 +600,8 @@ void MetadataLog::accept(const Origin& origin, RaftIndex based_on, Payload entry
   if (!group_ || !group_->is_established_leader()) return;
   Origin& taken = last_taken_[origin.node];
   if (taken == origin) return;  // The proposal was sent twice.
-  if (!has_turn(origin.node) || based_on != group_->last()) return ask_for_turn(origin.node);
+  if (!has_turn(origin.node) || based_on != group_->last())
+    return ask_for_turn(origin.node, *entry);
   if (!group_->submit(std::move(entry), milliseconds())) return;
   taken = origin;
   std::erase_if(turns_, [&origin](const Turn& turn) { return turn.node == origin.node; });
@@ -608,9 +616,10 @@ bool MetadataLog::has_turn(NodeNumber node) {
   return turns_.empty() || turns_.front().node == node;
 }
 
-void MetadataLog::ask_for_turn(NodeNumber node) {
+void MetadataLog::ask_for_turn(NodeNumber node, std::string_view entry) {
   const auto is_it = [node](const Turn& turn) { return turn.node == node; };
-  if (std::ranges::none_of(turns_, is_it)) turns_.push_back({node, Clock::now() + kLongestTurn});
+  if (std::ranges::none_of(turns_, is_it))
+    turns_.push_back({node, Clock::now() + length_of_turn(entry)});
 }
 
 // Gives up this node's turn, which would keep all other nodes waiting.
@@ -663,6 +672,7 @@ void MetadataLog::refused() {
   committed_.push_front(last_);
   was_refused_ = true;
   entry_ = 0;
+  pass();
 }
 
 void MetadataLog::published(StoredQueueId last_queue) {

@@ -166,7 +166,7 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
   void propose();
   void accept(const Origin& origin, RaftIndex based_on, Payload entry);
   bool has_turn(NodeNumber node);
-  void ask_for_turn(NodeNumber node);
+  void ask_for_turn(NodeNumber node, std::string_view entry);
   void pass();
 
   void tell_all(const std::string& message);
