@@ -42,8 +42,11 @@ void Timetable::pop() {
   } else {
     std::ranges::pop_heap(runs_, std::greater<>(), &Run::front);
     runs_.back().pop();
-    if (runs_.back().times.empty()) runs_.pop_back();
-    std::ranges::push_heap(runs_, std::greater<>(), &Run::front);
+    if (runs_.back().times.empty()) {
+      runs_.pop_back();
+    } else {
+      std::ranges::push_heap(runs_, std::greater<>(), &Run::front);
+    }
   }
   --entries_;
 }
