@@ -1,5 +1,7 @@
 // Guarantee 14: publishers are blocked for as long as there is a cause, and no longer.
 
+#include <algorithm>
+
 #include "tests/sim/cluster/shortages/stage.h"
 
 namespace coney::sim::cluster {
@@ -126,7 +128,8 @@ void connect_for_each_message(World& world, Dice& dice) {
         .publish(route_to(queue), {.size = 300 * kKilobyte});
     expect_blocked(clients.back(), true, "by an alarm elsewhere");
   }
-  if (link.carried() > 4 * kMegabyte)
+  // Each shard of the publishers' node lets some messages pass.
+  if (link.carried() > std::max(cast.second.shards, 4U) * kMegabyte)
     violate(14, "{} bytes have passed a disk alarm", link.carried());
   hold_alarm(cast.first, "disk", false);
   for (std::size_t n = 0; n != clients.size(); ++n) {
