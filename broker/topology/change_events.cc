@@ -1,6 +1,7 @@
 #include "broker/topology/change_events.h"
 
 #include "broker/model/policy/policy_target.h"
+#include "broker/topology/binding_order.h"
 #include "broker/topology/definitions/secret_parameters.h"
 #include "broker/topology/parameter_component.h"
 
@@ -126,7 +127,7 @@ class ChangeDescription {
   }
   void operator()(const ExchangeRemoved& change) {
     const Exchange& exchange = *catalog_.find_vhost(change.vhost)->find_exchange(change.name);
-    for (const BindingPtr& binding : exchange.incoming) {
+    for (const BindingPtr& binding : in_order(exchange.incoming)) {
       if (binding->source != change.name) add_binding("binding.deleted", *binding);
     }
     add_removed(exchange);
@@ -142,7 +143,8 @@ class ChangeDescription {
   }
   void operator()(const QueueRemoved& change) {
     const CatalogQueue& queue = *catalog_.find_vhost(change.vhost)->find_queue(change.name);
-    for (const BindingPtr& binding : queue.incoming) add_binding("binding.deleted", *binding);
+    for (const BindingPtr& binding : in_order(queue.incoming))
+      add_binding("binding.deleted", *binding);
     add_queue("queue.deleted", *queue.record, {});
   }
 

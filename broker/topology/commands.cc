@@ -4,6 +4,7 @@
 #include "broker/model/arguments/queue_traits.h"
 #include "broker/model/arguments/resource_text.h"
 #include "broker/model/exchange/exchange_type.h"
+#include "broker/topology/binding_order.h"
 #include "broker/topology/execute_administration.h"
 #include "broker/topology/object_limits.h"
 #include "broker/topology/queue_members.h"
@@ -266,7 +267,7 @@ void Execution::mend_sessions(const std::function<bool(const CatalogQueue&)>& is
   for (const auto& [vhost, queue] : halves) {
     const bool begins_anew = is_lost(*queue) && may_host;
     const auto record = queue->record;
-    const BindingSet bindings = queue->incoming;
+    const std::vector<BindingPtr> bindings = in_order(queue->incoming);
     remove_queue(*vhost, *queue, deletion_reason::kNodeRemoved);
     if (!begins_anew) continue;
     state_.apply(QueuePut{record, state_.slots().allocate(), {}});
@@ -427,7 +428,7 @@ std::optional<ProtocolError> Execution::check_owner(const Vhost& vhost,
 
 std::vector<std::string> Execution::sources_of(const BindingSet& incoming) {
   std::vector<std::string> sources;
-  for (const BindingPtr& binding : incoming) sources.push_back(binding->source);
+  for (const BindingPtr& binding : in_order(incoming)) sources.push_back(binding->source);
   return sources;
 }
 
