@@ -17,7 +17,7 @@ from conformance.mqtt.stage import LASTING, Place
 from conformance.nodes.scene import EVERY_NODE, await_view, cluster, cut_off, halted, run, until
 from conformance.nodes.vhosts import across_nodes
 from conformance.streams import stage as streams
-from conformance.streams.frames import Code, Key
+from conformance.streams.frames import Code, Key, from_offset, numbers, string, table
 
 
 @across_nodes(streams.Place, "the late messages of a replaced publisher hide none of its successor's")
@@ -58,6 +58,18 @@ def replaced_member(first, second, _third):
         expect(new.turn(), (0, True))
         new.publish([b"once"])
     expect((old.lost_stream(), old.has_got(Key.DELIVER), new.read_up_to(0)), ("s", False, {0: b"once"}))
+
+
+@across_nodes(streams.Place, "a leader that was halted does not start a reader before its offset")
+def deposed_leader(first, second, _third):
+    first.writer()
+    reader, writer = first.connect(), second.connect()
+    with halted(0):
+        until("a new leader", lambda: writer.declare("s") == Code.OK)
+        writer.publish([b"old"])
+        writer.publish([b"new"], first_id=2)
+        reader.write(Key.SUBSCRIBE, numbers("IB", 1, 0), string("s"), from_offset(1), numbers("H", 10), table({}))
+    expect(reader.read_up_to(1), {1: b"new"})
 
 
 @across_nodes(streams.Place, "a stream's publisher goes on during a memory alarm of the leader's node")
