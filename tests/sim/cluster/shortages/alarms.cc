@@ -123,14 +123,14 @@ void connect_for_each_message(World& world, Dice& dice) {
   hold_alarm(cast.first, "disk", true);
   std::deque<Client> clients;
   std::deque<Publisher> publishers;
-  for (int n = 0; n != 20; ++n) {
+  // Each shard of the publishers' node lets some messages pass, so more than that is published.
+  const std::size_t most = std::max(cast.second.shards, 4U) * kMegabyte, size = 300 * kKilobyte;
+  while (clients.size() * size < most * 3 / 2) {
     publishers.emplace_back(world, clients.emplace_back(cast.second))
-        .publish(route_to(queue), {.size = 300 * kKilobyte});
+        .publish(route_to(queue), {.size = size});
     expect_blocked(clients.back(), true, "by an alarm elsewhere");
   }
-  // Each shard of the publishers' node lets some messages pass.
-  if (link.carried() > std::max(cast.second.shards, 4U) * kMegabyte)
-    violate(14, "{} bytes have passed a disk alarm", link.carried());
+  if (link.carried() > most) violate(14, "{} bytes have passed a disk alarm", link.carried());
   hold_alarm(cast.first, "disk", false);
   for (std::size_t n = 0; n != clients.size(); ++n) {
     if (!clients[n].serve(now() + 10s, [&] { return publishers[n].unanswered() == 0; }))
