@@ -514,7 +514,7 @@ ChangeLog::Outcome MetadataLog::commit(const Changes& changes, const Terms& term
     pass();
     return Outcome::kCommitted;
   }
-  if (!committed_.empty()) return Outcome::kStale;
+  if (!committed_.empty() && !terms.is_overdue) return Outcome::kStale;
   Proposal proposal{.origin = {self(), store_.identity().incarnation, ++proposals_},
                     .give_up_at = Clock::now() + (terms.may_wait ? kPatience : 0s)};
   std::string entry;
@@ -527,6 +527,8 @@ ChangeLog::Outcome MetadataLog::commit(const Changes& changes, const Terms& term
     if (gone) proposal.removed_nodes.push_back(gone->number);
   }
   proposal_ = std::move(proposal);
+  // The leader rejects a proposal that is based on no entry, and gives its node a turn.
+  if (!committed_.empty()) propose(0);
   return advance_proposal();
 }
 
@@ -552,7 +554,7 @@ ChangeLog::Outcome MetadataLog::advance_proposal() {
     if (proposal_->again_at != Time{}) may_have_turn_ = true;
     proposal_->based_on = applied_;
     proposal_->again_at = now + kProposeAgain;
-    propose();
+    propose(applied_);
     carry_out();  // If this node is alone, that commits the entry.
   }
   return take_own_entry(std::exchange(proposal_, std::nullopt)->origin);
@@ -579,17 +581,17 @@ ChangeLog::Outcome MetadataLog::take_own_entry(const Origin& origin) {
   return Outcome::kCommitted;
 }
 
-void MetadataLog::propose() {
-  assert(proposal_ && committed_.empty());
+void MetadataLog::propose(RaftIndex based_on) {
+  assert(proposal_ && based_on == (committed_.empty() ? applied_ : 0));
   if (!group_) return;
   const Origin& origin = proposal_->origin;
   const Payload& entry = proposal_->entry;
-  if (group_->leads()) return accept(origin, applied_, entry);
+  if (group_->leads()) return accept(origin, based_on, entry);
   if (group_->leader() == MemberId{}) return;
   std::string message = link_message(LinkMessage::kProposal);
   FieldWriter fields(message);
   visit_origin(fields, origin);
-  fields(applied_);
+  fields(based_on);
   fields(std::string(*entry));
   links_.send_metadata(node_of(group_->leader()), std::move(message));
 }

@@ -163,7 +163,7 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
   bool reaches_majority() const;
   Outcome advance_proposal();
   Outcome take_own_entry(const Origin& origin);
-  void propose();
+  void propose(RaftIndex based_on);
   void accept(const Origin& origin, RaftIndex based_on, Payload entry);
   bool has_turn(NodeNumber node);
   void ask_for_turn(NodeNumber node, std::string_view entry);

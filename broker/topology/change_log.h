@@ -31,6 +31,8 @@ class ChangeLog {
     bool requires_entry = false;
     // If false, an entry that would have to wait fails at once with kNoMajority.
     bool may_wait = true;
+    // Earlier attempts have been stale for a while, so the other nodes have to wait for this one.
+    bool is_overdue = false;
   };
   struct News {
     Changes changes;

@@ -68,6 +68,7 @@ class Topology::Thread {
     std::function<void()> execute;
     std::function<void(std::optional<ProtocolError>)> then;
     ChangeLog::Terms terms{};
+    std::optional<ChangeLog::Time> stale_since{};
   };
   // The commands that are being executed, or whose answers wait for the other nodes.
   struct Batch {
@@ -99,6 +100,7 @@ class Topology::Thread {
   static ProtocolError not_stored(const StorageError& failed);
   void begin(Transaction transaction);
   ChangeLog::Outcome attempt();
+  ChangeLog::Outcome attempt_again();
   void advance(ChangeLog::Outcome outcome);
   void audit(AuditEvent event, bool is_committed);
   bool apply_news();
@@ -116,6 +118,7 @@ class Topology::Thread {
   TopologySink& sink_;
   RemoteDeclarations remote_;
   AddNode node_;                // this one, in a cluster
+  bool has_lagged_ = false;     // The last transaction has failed because it was always stale.
   bool has_caught_up_ = false;  // Until then the owners of queues are those of an earlier run.
   LocalChangeLog alone_;
   ChangeLog* log_ = &alone_;
@@ -256,6 +259,9 @@ bool Topology::Thread::step() {
   if (open_) return false;
   if (ChangeLog::Clock::now() >= try_again_at_ && retries_postponed()) {
     std::ranges::move(std::exchange(postponed_, {}), std::back_inserter(waiting_));
+    // If each step is slow, these are always due, and the thread never gets to wait().
+    std::lock_guard lock(mutex_);
+    std::ranges::move(std::exchange(submitted_, {}), std::back_inserter(waiting_));
   }
   take_remote_requests();
   if (waiting_.empty() || awaits_home()) return false;
@@ -388,6 +394,7 @@ bool Topology::Thread::needs_current_definitions(const Submitted& one) {
 void Topology::Thread::begin(Transaction transaction) {
   assert(!open_);
   open_ = std::move(transaction);
+  has_lagged_ = false;
   advance(attempt());
 }
 
@@ -399,9 +406,20 @@ ChangeLog::Outcome Topology::Thread::attempt() {
   return log_->commit(state_.changes(), open_->terms);
 }
 
+// A node with a slow disk may find newer entries at each attempt.
+ChangeLog::Outcome Topology::Thread::attempt_again() {
+  constexpr std::chrono::milliseconds kOverdue{500}, kHopeless{10'000};
+  const ChangeLog::Time now = ChangeLog::Clock::now();
+  if (!open_->stale_since) open_->stale_since = now;
+  has_lagged_ = now >= *open_->stale_since + (open_->terms.may_wait ? kHopeless : kOverdue);
+  if (has_lagged_) return ChangeLog::Outcome::kNoMajority;
+  open_->terms.is_overdue = now >= *open_->stale_since + kOverdue;
+  return attempt();
+}
+
 void Topology::Thread::advance(ChangeLog::Outcome outcome) {
   using enum ChangeLog::Outcome;
-  for (; outcome == kStale; outcome = attempt()) {
+  for (; outcome == kStale; outcome = attempt_again()) {
     state_.rollback();
     if (!apply_news()) break;
   }
@@ -436,8 +454,10 @@ void Topology::Thread::audit(AuditEvent event, bool is_committed) {
   sink_.audit(std::move(event));
 }
 
-// False: the database refuses them, and they will come again.
+// False: the database refuses them, and they will come again. A slow disk may never reach the end
+// of the news, so the rest is left for the next call when clients have waited for some seconds.
 bool Topology::Thread::apply_news() {
+  const ChangeLog::Time until = ChangeLog::Clock::now() + std::chrono::seconds(3);
   while (auto news = log_->next()) {
     if (auto failed = apply(*news)) {
       log_->refused();
@@ -446,6 +466,10 @@ bool Topology::Thread::apply_news() {
       return false;
     }
     finish();
+    if (has_caught_up_ && ChangeLog::Clock::now() >= until) {
+      wake();
+      break;
+    }
   }
   return true;
 }
@@ -504,10 +528,10 @@ void Topology::Thread::begin_batch() {
 }
 
 // If the batch has failed, each command gets its own transaction. So those go through that need no
-// disk and no majority, or that the disk can still take.
+// disk and no majority, or that the disk can still take. A node that lags has no time for that.
 void Topology::Thread::end_batch(std::optional<ProtocolError> failed) {
   std::vector<Submitted>& commands = batch_->commands;
-  if (failed && commands.size() > 1) {
+  if (failed && commands.size() > 1 && !has_lagged_) {
     forgive_chains();
     for (; !commands.empty(); commands.pop_back()) {
       commands.back().is_alone = true;
@@ -516,10 +540,10 @@ void Topology::Thread::end_batch(std::optional<ProtocolError> failed) {
     }
     return batch_.reset();
   }
-  if (failed) {
-    postpone(commands.front());
-    batch_->answers.front() = {.error = about(commands.front().command, std::move(*failed))};
-    fail_chain(commands.front().chain.get());
+  for (std::size_t n = 0; failed && n != commands.size(); ++n) {
+    postpone(commands[n]);
+    batch_->answers[n] = {.error = about(commands[n].command, *failed)};
+    fail_chain(commands[n].chain.get());
   }
   batch_->retired = hand_out();
 }

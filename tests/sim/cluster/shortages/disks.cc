@@ -55,9 +55,7 @@ class SharedDisk {
   void expect_no_more_than(std::uint64_t messages) const {
     const std::uint64_t most = messages * kDiskMessage * 4 / 3 + (640 << 10);
     const auto stored = [this] { return bytes_in("/data/wal") + bytes_in("/data/segments"); };
-    if (becomes_true(
-            30s, [&] { return stored() <= most; }, 200ms))
-      return;
+    if (becomes_true(30s, [&] { return stored() <= most; }, 200ms)) return;
     violate(14, "{} keeps {} bytes for {} messages, {} of them in its log", node_.name(), stored(),
             messages, bytes_in("/data/wal"));
   }
@@ -142,8 +140,7 @@ void restart_on_full_disk(Dice& dice, Node& node, SharedDisk& disk) {
 void declare_during_full_disk(World& world, Dice& dice, const Node& full) {
   for (std::uint64_t n = dice.between(1, 4); n != 0; --n) {
     const Queue& queue = add_queue_for_disk(world, dice, pick(dice, world.nodes), false);
-    if (!becomes_true(
-            10s, [&] { return existing_queues(full).contains(queue.name); }, 500ms))
+    if (!becomes_true(10s, [&] { return existing_queues(full).contains(queue.name); }, 500ms))
       violate(14, "{} does not learn of {}", full.name(), queue.name);
   }
 }
@@ -193,8 +190,7 @@ void publish_towards_limit(World& world, Dice& dice, Node& node, Node& leader,
   if (publish_to_disk(world, leader, {&queue}, (limit + 3 * room) / kDiskMessage) &&
       &leader == &node)
     violate(14, "{} takes more messages than fit on its disk", node.name());
-  if (becomes_true(
-          5s, [&] { return node.machine().disk.free_bytes() < limit / 3; }, 200ms))
+  if (becomes_true(5s, [&] { return node.machine().disk.free_bytes() < limit / 3; }, 200ms))
     violate(14, "the disk of {} has run far below its limit", node.name());
   disk.expect_reserve(limit == 0 ? reserve / 2 : reserve);
   remove_from_disk(world, dice, queue);
@@ -230,7 +226,29 @@ void commit_more_than_fits(World& world, Dice& dice) {
   disk.expect_no_more_than(0);
 }
 
+// Guarantee 6: the node lags behind the other nodes' definitions all the time, and still answers.
+void declare_at_slow_disk(World& world, Dice& dice) {
+  const Cast cast = cast_of(world, dice);
+  const Disturbance disturbance(world);
+  const auto declare_at = [&](Node& node) {
+    world.attempt(node, [&](Client& client) {
+      client.call<amqp::ExchangeDeclareOk>(amqp::ExchangeDeclare{
+          .exchange = fresh_name(dice, "slow"), .type = "fanout", .durable = true});
+    });
+  };
+  os::Disk::Health& health = cast.third.machine().disk.health;
+  health = os::Disk::Health::kSlow;
+  os::Thread& others = World::start_thread("other declarations", [&] {
+    for (; health == os::Disk::Health::kSlow; sleep(50ms)) declare_at(cast.first);
+  });
+  sleep(3s);
+  declare_at(cast.third);
+  health = os::Disk::Health::kSound;
+  World::join(others);
+}
+
 constexpr Shortage kDiskShortages[] = {
+    {"disk-slow", declare_at_slow_disk},
     {"disk-transaction", commit_more_than_fits},
     {"disk-filled-by-others", empty_full_disk},
     {"disk-of-follower", fill_disk_of_follower},
