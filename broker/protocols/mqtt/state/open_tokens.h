@@ -6,6 +6,7 @@
 #include <set>
 #include <vector>
 
+#include "broker/base/fifo.h"
 #include "broker/protocols/mqtt/state/session_record.h"
 
 namespace coney {
@@ -17,9 +18,14 @@ struct SpareTokens {
 
 class OpenTokens {
  public:
+  static constexpr std::size_t kMostUnrecorded = 16'384;
+
   void change(const SessionRecord& before, const SessionRecord& now) {
     visit(before, [](Lineages& all, std::uint64_t one) { all.erase(all.find(one)); });
     visit(now, [](Lineages& all, std::uint64_t one) { all.insert(one); });
+    for (const std::uint64_t seed : before.repeated) {
+      if (!repeated_.contains(lineage_of(seed))) keep_unrecorded(lineage_of(seed));
+    }
   }
 
   SpareTokens spare_among(const std::vector<std::uint64_t>& tokens) const {
@@ -41,7 +47,18 @@ class OpenTokens {
     for (const std::uint64_t seed : record.repeated) take(repeated_, lineage_of(seed));
   }
 
+  // A record has only its last repetitions, and ends with its session. Their copies may wait in a
+  // backlog for longer.
+  void keep_unrecorded(std::uint64_t lineage) {
+    repeated_.insert(lineage);
+    unrecorded_.push_back(lineage);
+    if (unrecorded_.size() <= kMostUnrecorded) return;
+    repeated_.erase(repeated_.find(unrecorded_.front()));
+    unrecorded_.pop_front();
+  }
+
   Lineages unrouted_, repeated_;
+  Fifo<std::uint64_t> unrecorded_;  // Those of repeated_ that no record has, the oldest first.
 };
 
 }  // namespace coney
