@@ -157,6 +157,8 @@ void ProxiedGroup::receive(const ProxyMessage& message) {
 }
 
 bool ProxiedGroup::must_postpone(const ProxyMessage& message) {
+  if (const auto* call = std::get_if<CallRequest>(&message.what))
+    return !holds_lease() && queue_.needs_lease(*call);
   const auto* publish = std::get_if<PublishRequest>(&message.what);
   return publish && publish->message->size() >= kLargeMessage && !admits(*publish->message);
 }

@@ -48,6 +48,8 @@ class LeaderQueue {
   virtual void detach(const ProxyId& proxy) = 0;
   // The queue must ignore messages that the proxy does not hold.
   virtual void settle(const ProxyId& proxy, const SettleRequest& request) = 0;
+  // A deposed leader would answer the call wrongly, so it waits until the leader holds its lease.
+  virtual bool needs_lease(const CallRequest& /*request*/) { return false; }
   // The queue answers with a CallAnswer.
   virtual void call(const ProxyId& proxy, const CallRequest& request) = 0;
   virtual void credit(const ProxyId& proxy, const CreditRequest& request) = 0;

@@ -9,14 +9,15 @@ namespace coney {
 
 void QueueGroup::begin_turn(const RaftGroup& group, Milliseconds now) {
   if (term_ != 0 && (!group.leads() || group.term() != term_ || has_stopped_)) stop_leading();
-  if (!group.holds_lease(now)) serve(false);
+  holds_lease_ = group.holds_lease(now);
+  if (!holds_lease_) serve(false);
 }
 
 void QueueGroup::end_turn(RaftGroup& group, Milliseconds now) {
   begin_turn(group, now);
   if (term_ == 0 && group.is_established_leader()) begin_to_lead(group.term(), now);
   if (term_ == 0) return;
-  if (knows_consumers(now) && group.holds_lease(now)) serve(true);
+  if (knows_consumers(now) && holds_lease_) serve(true);
   if (!decided_.wait(now) || entry_) propose_pending(group, now);
 }
 

@@ -78,7 +78,8 @@ class QueueGroup : public GroupMachine {
 
   // May be called from GroupedQueue::apply(). The next begin_turn() gives up the leadership.
   void stop_applying() { has_stopped_ = true; }
-  RaftTerm term() const { return term_; }  // 0 if this replica does not lead.
+  bool holds_lease() const { return holds_lease_; }  // As of the last begin_turn().
+  RaftTerm term() const { return term_; }            // 0 if this replica does not lead.
   RaftIndex applied() const { return applied_; }
   // Returns the last entry with decisions; 0 if some decisions are in no entry yet.
   RaftIndex written_in() const { return entry_ || !decided_.empty() ? 0 : last_entry_; }
@@ -105,7 +106,7 @@ class QueueGroup : public GroupMachine {
 
   // The remaining fields are used only by the leader.
   RaftTerm term_ = 0;
-  bool serves_ = false;
+  bool serves_ = false, holds_lease_ = false;
   std::map<QueueLevel, QueuePosition> next_;  // The next positions, counting uncommitted publishes.
   PendingDecisions decided_;
   Payload entry_;  // An entry that the group has not accepted yet.

@@ -92,7 +92,9 @@ void QueueProxy::retire() {
 // The leader, and the proxies that it writes to, may be on this node.
 void QueueProxy::end_turn() {
   end_turn_begins();
+  has_checked_lease_ = false;
   if (is_being_deleted_) return;
+  if (local_.replica() && session_.has_messages()) local_.replica()->check_lease();
   do {
     while (exchange_messages()) {
     }
@@ -205,6 +207,7 @@ void QueueProxy::receive(NodeNumber from, GroupMessage message) {
   request_end_turn();
   Replica* const replica = local_.replica();
   if (!replica) return;
+  if (!std::exchange(has_checked_lease_, true)) replica->check_lease();
   if (std::holds_alternative<DroppedNotice>(message) && !local_.is_wanted()) {
     return give_up_replica();
   }
@@ -245,6 +248,7 @@ void QueueProxy::link_changed(NodeNumber node, bool is_linked) {
   }
   if (!is_linked) session_.disconnected(node);
   if (Replica* replica = local_.replica()) {
+    replica->check_lease();
     is_linked ? replica->node_linked(node) : replica->node_lost(node);
     if (is_linked && replica->awaits_promotion_of(node)) replica->review_members();
   }

@@ -131,6 +131,7 @@ class QueueProxy : public Queue, private SessionClients {
   RaftTerm term_ = 0;           // The term of the last leader, or 0 if there was none.
   QueueStatistics statistics_;  // As the leader reports them.
   bool is_told_ = false;        // This node leads, and has sent statistics_ to the other nodes.
+  bool has_checked_lease_ = false;    // In this turn, for the messages of other nodes.
   bool are_statistics_stale_ = true;  // None has come since the link to the leader was opened.
   bool has_been_away_ = false;        // This node has restarted, or has lost its link to a leader.
   bool is_attaching_again_ = false;   // The leader may be about to cancel consumers.

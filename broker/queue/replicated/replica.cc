@@ -170,6 +170,7 @@ void Replica::logged(bool durable) {
   if (has_stopped()) return log_.skip_answer();
   const std::optional<std::uint64_t> records = log_.take_answer(durable);
   if (!records) return;
+  check_lease();
   raft_->logged(*records, host_.uptime());
   if (copy_receiver_.is_active() && copy_receiver_.next_time() <= host_.uptime() + 1)
     copy_receiver_.ask(*raft_);
@@ -216,6 +217,7 @@ void Replica::arm_timer() {
 
 void Replica::on_time() {
   if (has_stopped()) return;
+  check_lease();
   const Milliseconds now = host_.uptime();
   if (has_postponed()) host_.end_turn_later(id_);
   if (now < wakes_at_) return;

@@ -46,6 +46,11 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   // To be called after start().
   void keep(const Payload& operations) { log_.write_copied(operations); }
   // Writes this turn's decisions to the log, and sends them to the other replicas.
+  // Has to precede the first event of a turn, because a leader that was paused may have a
+  // successor.
+  void check_lease() {
+    if (leads()) begin_turn(*raft_, host_.uptime());
+  }
   void end_turn();
   // Followers otherwise learn of a commit with the next entry or heartbeat, which their readers
   // would have to wait for.

@@ -61,6 +61,13 @@ void StreamLeader::detach(const ProxyId& proxy) {
   stream_.touched();
 }
 
+// A deposed leader would move a consumer's start back to the end of its own messages.
+bool StreamLeader::needs_lease(const CallRequest& request) {
+  const auto decoded = decode_call(*request.call);
+  const auto* call = decoded ? std::get_if<QueueCall>(&*decoded) : nullptr;
+  return call && (std::holds_alternative<SubscribeCall>(*call) || stream_call_in<FindStart>(*call));
+}
+
 void StreamLeader::call(const ProxyId& proxy, const CallRequest& request) {
   auto decoded = decode_call(*request.call);
   if (!decoded) return;

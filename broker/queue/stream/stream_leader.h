@@ -21,6 +21,7 @@ class StreamLeader final : public LeaderQueue {
   void attach(const ProxyId& proxy, const AttachRequest& request) override;
   void detach(const ProxyId& proxy) override;
   void settle(const ProxyId&, const SettleRequest&) override {}
+  bool needs_lease(const CallRequest& request) override;
   void call(const ProxyId& proxy, const CallRequest& request) override;
   void credit(const ProxyId& proxy, const CreditRequest& request) override;
 

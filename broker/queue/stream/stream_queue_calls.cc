@@ -18,19 +18,9 @@ std::optional<QueueAnswer> StreamQueue::answer(const ReadEntries& call, QueueCal
   return std::nullopt;
 }
 
-// A deposed leader would move the start back to the end of its own messages. So a leader that does
-// not serve commits an entry first.
 std::optional<QueueAnswer> StreamQueue::answer(const FindStart& call, QueueCaller&& caller) {
-  const auto look = [this, start = call.start, to = std::move(caller)] {
-    if (replica_) commit();
-    reads_.begin({start, {}}, 0, to);
-  };
-  if (may_answer()) {
-    look();
-  } else {
-    replica_->log(AcceptOperation{});
-    replica_->when_committed(look);
-  }
+  if (replica_) commit();
+  reads_.begin({call.start, {}}, 0, std::move(caller));
   return std::nullopt;
 }
 
