@@ -97,6 +97,7 @@ std::uint64_t MessageChoice::offered_count() {
 // While returned messages wait for the disk or the rate, more offers would only fill the memory.
 Candidate MessageChoice::next_to_offer() {
   if (announcements_.is_full() || (!pace_.is_set() && lanes_.next_returned())) return {};
+  if (sorter_->awaits_earlier_offers(offered_count())) return {};
   const std::optional<QueuePosition> position = sorter_->next();
   if (!position || !may_offer()) return {};
   const Candidate next{&lanes_.of(*position), place_of(*position)};

@@ -137,6 +137,13 @@ MessageLane::Entry* MessageSorter::take(QueuePosition position) {
   return &entry;
 }
 
+bool MessageSorter::must_yield(QueuePosition position) {
+  if (rules_.group_by) return order_.must_yield(position);
+  const std::optional<QueuePosition> first = has_taken_back_ ? order_.next() : std::nullopt;
+  return first && (*first < position ? level_of(*first) == level_of(position)
+                                     : level_of(*first) > level_of(position));
+}
+
 bool MessageSorter::holds_back(MessageLane& lane) {
   QueuePosition place = lane.peek();
   const QueuePosition position = lanes_.position(lane, place);
@@ -144,7 +151,7 @@ bool MessageSorter::holds_back(MessageLane& lane) {
   // It may have been offered to consumers without acknowledgements.
   if (!order_.is_out(position)) order_.hold(position, key_of(message), sink_.uptime());
   const std::uint64_t due = due_time(message);
-  if (due == 0 && !order_.must_yield(position)) return false;
+  if (due == 0 && !must_yield(position)) return false;
   MessageLane::Entry& entry = lane.take(place);
   lane.park(place, entry);
   order_.put_back(position, {key_of(*entry.message), due});
@@ -158,7 +165,13 @@ bool MessageSorter::takes_back(MessageLane& lane, QueuePosition place, MessageLa
   if (uncounted_.contains(position)) return false;
   lane.park(place, entry);
   order_.requeue(position);
+  has_taken_back_ = !rules_.group_by || rules_.group_max_unacked != 1;
   return true;
+}
+
+bool MessageSorter::awaits_earlier_offers(std::uint64_t offered) {
+  has_taken_back_ = has_taken_back_ && offered != 0;
+  return has_taken_back_;
 }
 
 void MessageSorter::forget(QueuePosition position, const Message* content) {

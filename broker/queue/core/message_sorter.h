@@ -43,6 +43,9 @@ class MessageSorter {
   // Lets a message that a client has given back wait for its group's turn. Returns false if the
   // lane has to take it instead.
   bool takes_back(MessageLane& lane, QueuePosition place, MessageLane::Entry& entry);
+  // Offers that were made before takes_back() may have to yield to its message. So that message is
+  // offered only when all of them have passed holds_back(). `offered` counts the pending offers.
+  bool awaits_earlier_offers(std::uint64_t offered);
   // The message has left, or is dead. `content` may be null.
   void forget(QueuePosition position, const Message* content);
   void forget_parked();
@@ -78,6 +81,7 @@ class MessageSorter {
   }
   std::uint64_t due_time(const Message& message) const;
   bool seems_delivered(const MessageLane::Entry& entry) const;
+  bool must_yield(QueuePosition position);
   void count_out();
   static void park_claimed(MessageLane& lane, Progress& progress);
   bool sort_lane(QueueLevel level, MessageLane& lane, bool takes_fresh);
@@ -98,6 +102,7 @@ class MessageSorter {
   std::map<std::string, std::uint64_t, std::less<>> unhindered_by_key_;
   std::uint64_t unhindered_ = 0;
   bool has_getter_ = false, looks_at_all_ = false, is_full_ = false;
+  bool has_taken_back_ = false;  // See awaits_earlier_offers().
 };
 
 }  // namespace coney
