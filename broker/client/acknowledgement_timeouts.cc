@@ -106,6 +106,17 @@ void AcknowledgementTimeouts::close_channel(const AckAllowance& allowance) {
 
 // The client is told that the consumers are cancelled; what they have goes back to the queues.
 void AcknowledgementTimeouts::cancel(const std::vector<ConsumerNumber>& overdue) {
+  UnackedRuns taken;
+  Outstanding held = Outstanding::kReturned;
+  unacked_.visit(0, [&](DeliveryTag tag, const Unacked& unacked) {
+    const Consumer* consumer = consumers_.find(unacked.consumer);
+    if (!consumer || !consumer->overdue) return;
+    if (unacked.in_transaction) {
+      held = Outstanding::kKept;
+    } else {
+      taken.add(unacked_.take_overdue(tag));
+    }
+  });
   for (ConsumerNumber number : overdue) {
     const Consumer& consumer = *consumers_.find(number);
     ++client_.shard().counters().consumer_timeouts;
@@ -115,15 +126,8 @@ void AcknowledgementTimeouts::cancel(const std::vector<ConsumerNumber>& overdue)
                  client_.channel(), client_.connection().identity().title(), consumer.tag,
                  consumer.allowance.milliseconds);
     output_.send_cancel(consumer);
-    client_.shard().routes().tell(consumer.queue, CancelCall{consumer.key});
+    client_.shard().routes().tell(consumer.queue, CancelCall{consumer.key, held});
   }
-  UnackedRuns taken;
-  unacked_.visit(0, [&](DeliveryTag tag, const Unacked& unacked) {
-    const Consumer* consumer = consumers_.find(unacked.consumer);
-    if (!unacked.in_transaction && consumer && consumer->overdue) {
-      taken.add(unacked_.take_overdue(tag));
-    }
-  });
   for (ConsumerNumber number : overdue) consumers_.remove(number);
   settlements_.tell_queues(taken, Settlement::kGiveBack);
 }

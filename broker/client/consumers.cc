@@ -226,7 +226,7 @@ void Consumers::consume_direct_replies(const SubscribeRequest& request, const Su
 
 // ---- cancel ----
 
-void Consumers::cancel(std::string_view tag, const std::function<void()>& then) {
+void Consumers::cancel(std::string_view tag, const std::function<void()>& then, Outstanding held) {
   Consumer* consumer = find_tag(tag);
   if (!consumer) return then();
   const ConsumerNumber number = consumer->number;
@@ -236,7 +236,7 @@ void Consumers::cancel(std::string_view tag, const std::function<void()>& then) 
   }
   consumer->elsewhere.reset();  // It must not subscribe again if the queue's node is lost now.
   // What is on its way from the queue still reaches the client, in front of the answer.
-  client_.ask(consumer->queue, CancelCall{consumer->key},
+  client_.ask(consumer->queue, CancelCall{consumer->key, held},
               [this, then, number, queue = consumer->queue,
                name = consumer->queue_name](QueueAnswer& result) {
                 remove(number);
@@ -321,10 +321,11 @@ std::function<void()> Consumers::cancel_all(std::function<void()> then) {
   consumers.visit([&](const Consumer& consumer) {
     announce_end(consumer);
     if (consumer.direct_reply) return;
-    if (!waits) return client_.shard().routes().tell(consumer.queue, CancelCall{consumer.key});
+    const CancelCall call{consumer.key, Outstanding::kReturned};
+    if (!waits) return client_.shard().routes().tell(consumer.queue, call);
     ++*left;
     client_.ask(
-        consumer.queue, CancelCall{consumer.key},
+        consumer.queue, call,
         [this, done, queue = consumer.queue, name = consumer.queue_name](QueueAnswer& answer) {
           if (!answer.delete_now) return done();
           client_.delete_unused_queue(queue, name, done);

@@ -86,7 +86,8 @@ class Consumers {
   using Subscribed = std::function<void(const Consumer&)>;
   void subscribe(SubscribeRequest request, Subscribed then);
   // `then` is called after the consumer's last delivery, also if there is no such consumer.
-  void cancel(std::string_view tag, const std::function<void()>& then);
+  void cancel(std::string_view tag, const std::function<void()>& then,
+              Outstanding held = Outstanding::kKept);
   // The queue has cancelled it: the client is told if it wants to know.
   void cancelled_by_queue(ConsumerNumber number);
   // Cancels the consumers whose queues the user may no longer read.

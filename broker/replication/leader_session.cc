@@ -141,7 +141,7 @@ void LeaderSession::receive(const CallAnswer& answer) {
 
 void LeaderSession::receive(const DeliveryNotice& delivery) {
   if (delivery.kept) held_.add(delivery.position, delivery.consumer);
-  if (delivery.position >= latest_.position) latest_ = {delivery.position, delivery.consumer};
+  latest_ = {std::max(latest_.position, delivery.position), delivery.consumer};
   clients_.deliver(delivery);
 }
 

@@ -121,7 +121,7 @@ class LeaderSession {
   std::uint64_t committed_settlements_ = 0;
   PendingFlushes flushes_;
   HeldMessages held_;
-  HeldMessage latest_;  // The delivered message with the highest position.
+  HeldMessage latest_;  // See AttachRequest.
   std::vector<ProxyMessage> messages_;
 };
 

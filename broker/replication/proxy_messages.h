@@ -32,7 +32,9 @@ struct AttachRequest {
   std::vector<Payload> consumers;  // Encoded by the queue, as calls are.
   // Delivered messages whose settlement is not committed yet.
   std::vector<HeldMessage> held;
-  HeldMessage latest;          // The last message delivered through this proxy, settled or not.
+  // The highest position that was delivered through this proxy, and the consumer of its last
+  // delivery.
+  HeldMessage latest;
   bool takes_own = false;      // The proxy understands OwnDeliveryNotice; older nodes do not.
   bool takes_cancels = false;  // The same for CancelNotice.
 

@@ -132,7 +132,9 @@ struct Peer::Posting {
     }
     const std::uint64_t number =
         nobody_waits ? 0 : peer.add_call(mail.queue, std::move(mail.caller), subscribes);
-    peer.write(to, PeerCall{number, mail.queue, std::move(mail.call)});
+    PeerCall call{number, mail.queue, std::move(mail.call)};
+    peer.write(to, peer.reads_whole_calls_ ? PeerMail(PeerWholeCall{std::move(call)})
+                                           : PeerMail(std::move(call)));
     // The consumer must be in the queue's rotation by the time that its client reads consume-ok.
     if (turn) peer.write(to, ResumeMail{{*turn}});
   }
@@ -379,6 +381,7 @@ struct Peer::Receiving {
     };
     handle(BrowseMail{browse.queue, browse.call, then});
   }
+  void operator()(PeerWholeCall& whole) { (*this)(whole.call); }
   void operator()(PeerReplyQuery& query) {
     const bool alive = peer.shard_.routes().ask(query.address, ConnectionId{}).value_or(false);
     peer.write(from,
@@ -616,6 +619,7 @@ void Peer::connected(const PeerLinkMail& link) {
   reads_batches_ = links_.versions().has(node_, link_version::kBatches);
   reads_pieces_ = links_.versions().has(node_, link_version::kPieces);
   reads_transfers_ = links_.versions().has(node_, link_version::kTransfers);
+  reads_whole_calls_ = links_.versions().has(node_, link_version::kWholeCalls);
   reads_links_ = links_.versions().has(node_, link_version::kAmqp10);
   connected_ = true;
   shards_ = std::max(link.shards, 1u);
@@ -667,7 +671,7 @@ void Peer::end_calls() {
 void Peer::end_clients() {
   for (const auto& [connection, client] : std::exchange(clients_, {})) {
     for (const auto& [queue, consumer] : client.consumers)
-      shard_.routes().tell(queue, CancelCall{consumer});
+      shard_.routes().tell(queue, CancelCall{consumer, Outstanding::kReturned});
   }
   for (const auto& [queue, position] : std::exchange(gets_, {})) {
     shard_.routes().settle({queue, position, 1, Settlement::kRequeue});

@@ -90,6 +90,10 @@ void visit_parts(auto& fields, Part<PeerCall> auto& one) {
   fields(one.queue);
   fields(one.call);
 }
+void visit_parts(auto& fields, Part<PeerWholeCall> auto& one) {
+  fields(one.call);
+  visit_additions(fields, one.call.call);
+}
 void visit_parts(auto& fields, Part<PeerAnswer> auto& one) {
   fields(one.number);
   fields(one.answer);

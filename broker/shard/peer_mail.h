@@ -20,6 +20,10 @@ struct PeerCall {
   QueueId queue;
   QueueCall call;
 };
+// A call with the fields of visit_additions(). It needs link_version::kWholeCalls.
+struct PeerWholeCall {
+  PeerCall call;
+};
 struct PeerAnswer {
   std::uint64_t number = 0;
   QueueAnswer answer;
@@ -104,7 +108,7 @@ using PeerMail =
                  PeerBrowse, PeerSlice, PeerPrefetch, GroupMail, PeerBatch<PublishMail>,
                  PeerBatch<DeliverMail>, GroupPiece<std::string_view>, PeerMark,
                  CloseConnectionMail, AnnotatedSettleMail, LinkGrantMail, LinkNoticeMail,
-                 PeerRefusal, PeerTransfer>;
+                 PeerRefusal, PeerTransfer, PeerWholeCall>;
 
 void write_peer_mail(PeerWriter& to, const PeerMail& mail);
 // Overloads for the most frequent mail, which avoid constructing a PeerMail.

@@ -185,10 +185,11 @@ void ConsumerLink::close(const std::function<void()>& then) {
   is_closing_ = true;
   acknowledge_finished();
   session_.wire().drop_rest_of(handle());
-  consumers().cancel(tag_, [this, then] {
+  const auto cancelled = [this, then] {
     if (!session_.closing()) give_back();
     then();
-  });
+  };
+  consumers().cancel(tag_, cancelled, Outstanding::kReturned);
 }
 
 void ConsumerLink::give_up(const Amqp10Error& error) {

@@ -21,4 +21,10 @@ struct ConsumerOptions {
   bool has_link_credit = false;
 };
 
+// What becomes of the unacknowledged messages of a consumer that is cancelled.
+enum class Outstanding : std::uint8_t {
+  kKept,      // Its channel may settle them at any time.
+  kReturned,  // All are about to come back, also those that are still on their way to the client.
+};
+
 }  // namespace coney

@@ -45,7 +45,7 @@ void ConsumerTable::add(const ConsumerKey& key, const ConsumerOptions& options,
   choose_active();
 }
 
-bool ConsumerTable::cancel(Index index) {
+bool ConsumerTable::cancel(Index index, Outstanding held) {
   Consumer& consumer = consumers_[index];
   assert(consumer.alive);
   unlist(index);
@@ -57,8 +57,11 @@ bool ConsumerTable::cancel(Index index) {
   no_ack_count_ -= consumer.options.no_ack ? 1 : 0;
   consumer.alive = false;
   alive_.erase(consumer.key);
+  if (index == active_) {
+    active_ = kNobody;
+    if (held == Outstanding::kReturned) leaving_ = index;
+  }
   if (consumer.unacked == 0) release(index);
-  if (index == active_) active_ = kNobody;
   choose_active();
   list_active();
   return has_single_active();
@@ -67,6 +70,10 @@ bool ConsumerTable::cancel(Index index) {
 void ConsumerTable::release(Index index) {
   assert(!consumers_[index].alive && !consumers_[index].listed);
   free_.push_back(index);
+  if (index == leaving_) {
+    leaving_ = kNobody;
+    choose_active();
+  }
   if (!alive_.empty() || free_.size() != consumers_.size()) return;
   std::vector<Consumer>().swap(consumers_);
   std::vector<Index>().swap(free_);
@@ -89,7 +96,7 @@ void ConsumerTable::clear() {
   free_.clear();
   alive_.clear();
   rings_.clear();
-  active_ = kNobody;
+  active_ = leaving_ = kNobody;
   link_credit_ = link_count_ = no_ack_count_ = 0;
   exclusive_ = false;
 }
@@ -178,6 +185,7 @@ void ConsumerTable::make_active(const ConsumerKey& key) {
   if (index == kNobody || index == active_ || link(index).grant.is_suspended) return;
   if (active_ != kNobody) unlist(active_);
   active_ = index;
+  leaving_ = kNobody;
   if (consumers_[index].can_take()) list(index);
   choose_active();  // It may hold nothing, and another may have a higher priority.
 }
@@ -203,7 +211,7 @@ bool ConsumerTable::is_superseded() const {
 }
 
 void ConsumerTable::choose_active() {
-  if (!has_single_active()) return;
+  if (!has_single_active() || leaving_ != kNobody) return;
   if (is_superseded()) {
     unlist(active_);
     if (consumers_[active_].unacked != 0) return;

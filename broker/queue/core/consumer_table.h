@@ -71,8 +71,9 @@ class ConsumerTable {
 
   // The consumer starts paused. REQUIRES: find(key) == kNobody
   void add(const ConsumerKey& key, const ConsumerOptions& options, const LinkCredit& link = {});
-  // Returns true if a single active consumer may have been listed because of that.
-  bool cancel(Index index);
+  // Returns true if a single active consumer may have been listed because of that. If the active
+  // consumer's messages are returned, it has no successor until all of them are back.
+  bool cancel(Index index, Outstanding held);
   // Returns false if the consumer is unknown, or was not paused.
   bool resume(const ConsumerKey& key);
   // See QueueCore::go_on_with().
@@ -166,6 +167,7 @@ class ConsumerTable {
   std::uint64_t link_credit_ = 0;
   std::uint32_t link_count_ = 0, no_ack_count_ = 0;
   Index active_ = kNobody;
+  Index leaving_ = kNobody;  // It was active, and its messages are on their way back.
   const Sharing sharing_;
   bool exclusive_ = false;
 };

@@ -21,11 +21,10 @@ void LaneSet::leave_in_two_steps() {
 
 // Null: nothing has come back.
 MessageLane* LaneSet::first_returned() {
-  MessageLane* first = lowest_.has_returned() ? &lowest_ : nullptr;
-  for (UpperLane& upper : upper_) {
-    if (!upper.lane->has_returned()) continue;
-    if (!first || upper.lane->next_turn() < first->next_turn()) first = upper.lane.get();
-  }
+  MessageLane* first = nullptr;
+  for_each([&first](Level, MessageLane& lane) {
+    if (lane.has_returned() && (!first || lane.next_turn() < first->next_turn())) first = &lane;
+  });
   return first;
 }
 
@@ -56,11 +55,14 @@ bool LaneSet::is_at_horizon() {
 }
 
 // A quorum queue delivers messages again in the order of their return. One that no client has seen
-// carries no flag, so it has to stay in front of later messages.
+// carries no flag, so it has to stay in front of later messages. It stays behind the earlier
+// messages of its consumer, which may come back after it.
 void LaneSet::make_ready(MessageLane& lane, QueuePosition place, MessageLane::Entry& entry) {
   if (!returns_first_) return lane.give_back(place, entry, place);
-  const auto turn = entry.redelivered() ? std::nullopt : lane.first_turn_behind(place);
-  lane.give_back(place, entry, turn ? *turn : ++returns_);
+  if (entry.redelivered()) return lane.give_back(place, entry, ++returns_);
+  constexpr std::uint64_t kUnseenTurn = std::uint64_t{1} << 61;  // It precedes those of offers.
+  lane.give_back(place, entry,
+                 std::min(lane.first_turn_behind(place).value_or(kUnseenTurn), kUnseenTurn));
 }
 
 void LaneSet::end_claims() {

@@ -370,12 +370,10 @@ std::optional<QueueDelivery> QueueCore::get(bool no_ack, bool even_paused) {
 
 // ---- consumers ----
 
-// A closing channel returns its messages after this, and those go first. So while any message is
-// unacknowledged, the next single active consumer is served by the next event, or by use_grants().
-bool QueueCore::cancel(const ConsumerKey& key) {
+bool QueueCore::cancel(const ConsumerKey& key, Outstanding held) {
   const ConsumerTable::Index index = consumers_.find(key);
   if (index == kNobody) return false;
-  if (consumers_.cancel(index) && unacked_count() == 0) dispatch();
+  if (consumers_.cancel(index, held)) dispatch();
   return true;
 }
 

@@ -166,7 +166,7 @@ class QueueCore final : private LaneOwner {
   }
   // The consumer gets nothing more; what it has not acknowledged stays with its channel.
   // False when there is no such consumer.
-  bool cancel(const ConsumerKey& key);
+  bool cancel(const ConsumerKey& key, Outstanding held = Outstanding::kKept);
   // The sink would admit the consumer again.
   void resume(const ConsumerKey& key);
 

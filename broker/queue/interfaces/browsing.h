@@ -90,6 +90,8 @@ struct BrowseSlice {
   std::uint64_t passed = 0;    // looked at and not wanted
   std::optional<MessagePlace> next{};  // `from` of the next slice; nullopt: that was all
   std::uint64_t time = 0;              // The clock of a replicated queue's leader, or 0.
+  std::uint64_t steady_time = 0;       // The same without the steps that the clock has made.
+  std::uint64_t steady_origin = 0;     // Where that began. It tells the leaders' clocks apart.
 };
 // Called once, on the queue's shard.
 using BrowseThen = std::function<void(BrowseSlice)>;

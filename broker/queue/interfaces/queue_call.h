@@ -35,6 +35,7 @@ struct SubscribeCall {
 };
 struct CancelCall {
   ConsumerKey key;
+  Outstanding held = Outstanding::kKept;
 };
 struct PurgeCall {};
 // Checks the conditions; when they hold, the caller has the topology delete the queue. That may

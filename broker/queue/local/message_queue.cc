@@ -543,16 +543,6 @@ void MessageQueue::let_go() {
   calls_.serve();
 }
 
-bool MessageQueue::cancel_consumer(const ConsumerKey& key) {
-  if (!core_.cancel(key)) return false;
-  used();
-  if (core_.consumers().active()) {
-    has_new_active_ = true;
-    request_end_turn();
-  }
-  return true;
-}
-
 void MessageQueue::dismiss_clients() {
   assert(!replication_);
   is_being_deleted_ = true;

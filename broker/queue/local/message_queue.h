@@ -118,8 +118,6 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
   // ---- for its calls ----
   DeliveryHolds& holds() { return holds_; }
   QueueAnswer get(const GetCall& call);
-  // See QueueCore::cancel(). The next single active consumer is served by the end of this turn.
-  bool cancel_consumer(const ConsumerKey& key);
   // The core has got this consumer, which has link credit.
   void add_link_consumer(const ConsumerKey& key);
   bool has_unsent_letters();
@@ -171,8 +169,7 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
   QueueCalls calls_{*this};
   QueueCache cache_{*this};
   bool is_due_ = false;  // A timer has ended, and the queue has not been able to decide since.
-  bool has_new_active_ = false;          // A single active consumer has taken over in this turn.
-  std::unique_ptr<MessageRelay> relay_;  // null: its messages are for consumers
+  std::unique_ptr<MessageRelay> relay_;            // null: its messages are for consumers
   std::unique_ptr<DuplicateFilter> duplicates_;    // null: it takes them
   std::unique_ptr<QueueReplication> replication_;  // null: it is not replicated
   std::unique_ptr<LinkConsumers> links_;           // Null until a consumer has link credit.

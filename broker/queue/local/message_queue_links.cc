@@ -19,15 +19,14 @@ void MessageQueue::grant(const ConsumerKey& consumer, const LinkGrant& grant) {
 // A group hands on the grants that it has postponed at the end of its own turn.
 void MessageQueue::end_turn() {
   do {
-    const bool was_granted = links_ && links_->take_granted();
-    if (std::exchange(has_new_active_, false) || was_granted) {
+    if (links_ && links_->take_granted()) {
       if (core_.is_timed()) set_time();
       core_.use_grants();
       changed();
     }
     if (core_.choice().announcements().has_unlogged()) log_announcements();
     replication_ ? replication_->end_turn() : end_turn_begins();
-  } while (has_new_active_ || (links_ && links_->has_grants()));
+  } while (links_ && links_->has_grants());
   if (links_) links_->send_notices();
 }
 

@@ -155,7 +155,8 @@ QueueAnswer QueueCalls::answer(const SubscribeCall& call) {
 
 QueueAnswer QueueCalls::answer(const CancelCall& call) {
   QueueAnswer answer = counts();
-  if (!queue_.cancel_consumer(call.key)) return answer;
+  if (!queue_.core().cancel(call.key, call.held)) return answer;
+  queue_.used();
   answer.consumers = queue_.core().consumers().count();
   if (queue_.record().auto_delete && answer.consumers == 0 && !queue_.is_being_deleted()) {
     queue_.begin_deletion();

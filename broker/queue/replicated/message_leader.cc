@@ -19,7 +19,7 @@ void MessageLeader::stop_leading() {
   consumers_.clear();
   got_.clear();
   browses_.clear();
-  latest_ = 0;
+  latest_ = {};
 }
 
 // ---- publishers ----
@@ -123,12 +123,20 @@ void MessageLeader::attach(const ProxyId& proxy, const AttachRequest& request) {
   }
   queue_.core().end_claims();
   // A proxy that attaches late does not displace a single active consumer that is being served.
-  if (!serves && request.latest.position >= latest_) {
-    latest_ = request.latest.position;
-    queue_.core().go_on_with(LeaderConsumers::key_of(proxy.node, request.latest.consumer));
-  }
+  if (!serves) find_active_consumer(proxy.node, request);
   queue_.core().lead(serves);
   queue_.changed();
+}
+
+void MessageLeader::find_active_consumer(NodeNumber node, const AttachRequest& request) {
+  const ConsumerKey key = LeaderConsumers::key_of(node, request.latest.consumer);
+  const auto is_its = [&](const HeldMessage& each) {
+    return each.consumer == request.latest.consumer && holds(node, each.position);
+  };
+  const Service service{std::ranges::any_of(request.held, is_its), request.latest.position};
+  if (!consumers_.contains(key) || service < latest_) return;
+  latest_ = service;
+  queue_.core().go_on_with(key);
 }
 
 // A proxy repeats the settlements whose answers it has missed. Their messages are not lost.
@@ -155,7 +163,8 @@ void MessageLeader::give_back(NodeNumber node, Settlement how) {
   queue_.calls().drop_from(node);
   std::erase_if(browses_, [node](const Browse& each) { return each.proxy.node == node; });
   for (const ConsumerKey& key : queue_.core().consumers().keys()) {
-    if (LeaderConsumers::node_of(key) == node) queue_.cancel_consumer(key);
+    if (LeaderConsumers::node_of(key) == node && queue_.core().cancel(key, Outstanding::kReturned))
+      queue_.used();
   }
   std::vector<QueuePosition> lost;
   queue_.core().lanes().for_each([&](QueueLevel level, MessageLane& lane) {
@@ -204,7 +213,7 @@ void MessageLeader::deliver(const ConsumerKey& key, const ConsumerOptions& consu
                         .message = message,
                         .consumer = key.number,
                         .kept = !consumer.no_ack};
-  latest_ = std::max(latest_, position);
+  latest_ = {true, std::max(latest_.highest, position)};
   notice.counts = queue_.core().counts_for(consumer, facts.counts);
   consumer.gate->window->mailed(static_cast<std::int64_t>(message->size()));
   queue_.counters().deliveries.delivered(consumer.no_ack, notice.redelivered);
@@ -232,6 +241,8 @@ void MessageLeader::answer_browses() {
   for (const Browse& browse : std::exchange(browses_, {})) {
     const auto then = [this, proxy = browse.proxy, number = browse.number](BrowseSlice slice) {
       slice.time = queue_.host().wall_time();
+      slice.steady_origin = clock_origin_;
+      slice.steady_time = clock_origin_ + queue_.host().uptime();
       replica_.send(proxy, CallAnswer{number, encode_slice(std::move(slice))});
       queue_.host().end_turn_later(queue_.id());
     };

@@ -54,7 +54,14 @@ class MessageLeader final : public LeaderQueue {
     Sequence number = 0;
     BrowseCall call;
   };
+  // How a consumer has been served. Positions alone mislead, because messages are delivered again.
+  struct Service {
+    bool holds_messages = false;
+    QueuePosition highest = 0;
+    auto operator<=>(const Service&) const = default;
+  };
 
+  void find_active_consumer(NodeNumber node, const AttachRequest& request);
   bool has_left(QueuePosition position);
   bool holds(NodeNumber node, QueuePosition position);
   void give_back(NodeNumber node, Settlement how);
@@ -71,7 +78,9 @@ class MessageLeader final : public LeaderQueue {
   // other nodes' consumers.
   std::uint64_t unserved_since_ = UINT64_MAX;
   std::map<QueuePosition, NodeNumber> got_;  // Messages that are held without a consumer.
-  QueuePosition latest_ = 0;                 // The highest position that was delivered.
+  Service latest_;  // The best evidence so far of who the single active consumer is.
+  // The wall time at uptime 0, as the clock had it when this object was made.
+  const std::uint64_t clock_origin_ = queue_.host().wall_time() - queue_.host().uptime();
   std::vector<Browse> browses_;
   Lifetime lifetime_;
 };

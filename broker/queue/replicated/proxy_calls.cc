@@ -8,8 +8,8 @@
 namespace coney {
 namespace {
 
-Payload encode_cancel(ProxyConsumer number) {
-  return encode_call(QueueCall(CancelCall{{.number = number}}));
+Payload encode_cancel(ProxyConsumer number, Outstanding held) {
+  return encode_call(QueueCall(CancelCall{{.number = number}, held}));
 }
 
 // A leader lets a deletion wait for its dead letters.
@@ -49,8 +49,8 @@ Payload ProxyCalls::encode(const QueueCall& call, const QueueCaller& caller, Eff
     return consumers_.subscription(effects.subscribes);
   }
   if (const auto* cancel = std::get_if<CancelCall>(&call)) {
-    effects.cancels = consumers_.begin_cancel(cancel->key);
-    return encode_cancel(effects.cancels);
+    effects.cancels = consumers_.begin_cancel(cancel->key, cancel->held);
+    return encode_cancel(effects.cancels, cancel->held);
   }
   const auto* get = std::get_if<GetCall>(&call);
   effects.keeps = get && !get->no_ack;
@@ -124,7 +124,8 @@ bool ProxyCalls::give_up(Sequence number, const Effects& effects) {
   session_.forget_call(number);
   // The next leader may know the consumer all the same.
   if (const auto key = consumers_.key_of(effects.subscribes)) {
-    session_.call(encode_cancel(consumers_.begin_cancel(*key)));
+    session_.call(encode_cancel(consumers_.begin_cancel(*key, Outstanding::kReturned),
+                                Outstanding::kReturned));
   }
   return effects.keeps && session_.leader() != NodeNumber{};
 }

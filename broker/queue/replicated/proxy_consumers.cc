@@ -88,12 +88,13 @@ void ProxyConsumers::subscribed(ProxyConsumer number, const QueueAnswer& answer)
   consumers_.erase(consumer);
 }
 
-ProxyConsumer ProxyConsumers::begin_cancel(const ConsumerKey& key) {
+ProxyConsumer ProxyConsumers::begin_cancel(const ConsumerKey& key, Outstanding held) {
   const auto number = numbers_.extract(key);
   if (!number) return 0;
   Consumer& consumer = consumers_.at(number.mapped());
   consumer.is_known = false;
-  if (!consumer.is_owed_all()) remove(number.mapped());
+  const bool keeps = held == Outstanding::kKept && !consumer.reading;
+  if (!keeps && !consumer.is_owed_all()) remove(number.mapped());
   return number.mapped();
 }
 

@@ -35,8 +35,8 @@ class ProxyConsumers {
   std::vector<Payload> subscriptions() const;
   void subscribed(ProxyConsumer number, const QueueAnswer& answer);
   // Returns the consumer's number, or 0 if the consumer is unknown. remove() follows with the
-  // leader's answer; until then an auto-ack consumer still receives its deliveries.
-  ProxyConsumer begin_cancel(const ConsumerKey& key);
+  // leader's answer; until then the consumer still receives the deliveries that it would keep.
+  ProxyConsumer begin_cancel(const ConsumerKey& key, Outstanding held);
   std::optional<ConsumerKey> key_of(ProxyConsumer number) const;
   void remove(ProxyConsumer number);
   // Sends basic.cancel to the consumers with x-cancel-on-ha-failover.

@@ -14,10 +14,20 @@ namespace {
 // No node has this number, so decoding never turns an id into a local one (node 0).
 constexpr NodeNumber kNoNode{255};
 
+template <typename Part>
+void visit_whole(auto& fields, Part& part) {
+  fields(part);
+  if constexpr (std::is_same_v<Part, ProxyCall>) {
+    if (auto* call = std::get_if<QueueCall>(&part)) visit_additions(fields, *call);
+  } else if constexpr (requires { visit_additions(fields, part); }) {
+    visit_additions(fields, part);
+  }
+}
+
 template <typename... Parts>
 Payload encode(const Parts&... parts) {
   PeerWriter fields(kNoNode);
-  (fields(parts), ...);
+  (visit_whole(fields, parts), ...);
   return std::make_shared<const std::string>(fields.take());
 }
 
@@ -25,7 +35,7 @@ template <typename Part>
 std::optional<Part> decode(std::string_view bytes) {
   PeerReader fields(bytes, kNoNode);
   Part part{};
-  fields(part);
+  visit_whole(fields, part);
   return fields.ok() ? std::optional(std::move(part)) : std::nullopt;
 }
 

@@ -169,7 +169,26 @@ void visit_parts(auto& fields, Part<BrowseSlice> auto& one) {
   fields(one.in_chunk);
   fields(one.passed);
   fields(one.next);
+}
+
+// ---- additions ----
+// The mail of a batch has no lengths, so a field that is added to the types above would make older
+// nodes misread all that follows it. These fields follow only where the bytes end, or in a kind of
+// mail that older nodes are not sent.
+
+void visit_additions(auto& fields, Part<QueueCall> auto& call) {
+  if (auto* cancel = std::get_if<CancelCall>(&call)) fields(cancel->held);
+  auto* const of_stream = std::get_if<StreamCall>(&call);
+  if (auto* store = of_stream ? std::get_if<StoreOffset>(&of_stream->what) : nullptr) {
+    fields(store->urgency);
+    fields(store->came_at);
+    fields(store->known);
+  }
+}
+void visit_additions(auto& fields, Part<BrowseSlice> auto& one) {
   fields(one.time);
+  fields(one.steady_time);
+  fields(one.steady_origin);
 }
 
 // ---- statistics ----

@@ -42,9 +42,6 @@ void visit_parts(auto& fields, Part<QueryTracked> auto& one) {
 void visit_parts(auto& fields, Part<StoreOffset> auto& one) {
   fields(one.name);
   fields(one.offset);
-  fields(one.urgency);
-  fields(one.came_at);
-  fields(one.known);
 }
 void visit_parts(auto& fields, Part<ClaimName> auto& one) {
   fields(one.name);

@@ -118,6 +118,7 @@ class Model {
     } else {
       at->ready = at->is_back = true;
       at->place = quorum() ? ++returns_ : static_cast<std::uint64_t>(number);
+      if (quorum() && !at->redelivered) at->place = UINT64_MAX;
       for (const ModelMessage& later : messages) {
         const bool waits = later.ready && later.is_back && later.level == at->level;
         if (waits && !at->redelivered && later.number > number) {
@@ -131,7 +132,7 @@ class Model {
  private:
   bool comes_before(const ModelMessage& a, const ModelMessage& b) const {
     if (quorum() && a.is_back && b.is_back) {
-      return std::pair(a.place, a.number) < std::pair(b.place, b.number);
+      return std::tuple(a.place, -a.level, a.number) < std::tuple(b.place, -b.level, b.number);
     }
     if (quorum() && a.is_back != b.is_back) return a.is_back;
     if (a.level != b.level) return a.level > b.level;

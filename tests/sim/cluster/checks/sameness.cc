@@ -7,6 +7,7 @@
 #include <array>
 #include <map>
 
+#include "tests/sim/cluster/checks/hand_over.h"
 #include "tests/sim/cluster/setup.h"
 
 namespace coney::sim::cluster {
@@ -323,7 +324,8 @@ void compare_with_one_node(World& world, Dice& dice) {
   violate(11, "one node: {}; the cluster: {}", *first, *second);
 }
 
-constexpr Activity kComparisons[] = {{"compare with one node", 1, 0, compare_with_one_node}};
+constexpr Activity kComparisons[] = {{"compare with one node", 6, 0, compare_with_one_node},
+                                     {"hand over in order", 1, 0, hand_over_in_order}};
 
 }  // namespace
 

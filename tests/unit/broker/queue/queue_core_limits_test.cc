@@ -718,7 +718,7 @@ TEST(QueueCoreSingleActive, FullPrefetchDoesNotMoveActivity) {
   EXPECT_EQ(queue.take_log(), Log{"1:b"});
 }
 
-TEST(QueueCoreSingleActive, NextOneGetsWhatIsWaitingWhenNothingHasComeBack) {
+TEST(QueueCoreSingleActive, NextOneGetsWhatIsWaitingAtOnce) {
   World queue({.single_active_consumer = true});
   queue.consume(1, 1);
   queue.consume(2);
@@ -726,9 +726,39 @@ TEST(QueueCoreSingleActive, NextOneGetsWhatIsWaitingWhenNothingHasComeBack) {
   queue.publish("b");
   queue.take_log();
   queue.core.cancel(World::key(1));
-  EXPECT_EQ(queue.take_log(), Log{});
-  queue.core.use_grants();
   EXPECT_EQ(queue.take_log(), Log{"2:b"});
+}
+
+TEST(QueueCoreSingleActive, NextOneWaitsUntilAllReturnedMessagesAreBack) {
+  for (QueueType type : {QueueType::kClassic, QueueType::kQuorum}) {
+    World queue({.type = type, .single_active_consumer = true});
+    queue.consume(1, 2);
+    queue.consume(2);
+    for (const char* body : {"a", "b", "c"}) queue.publish(body);
+    queue.take_log();
+    queue.core.cancel(World::key(1), Outstanding::kReturned);
+    queue.core.requeue(queue.positions[1], 1, Return::kUnseen);
+    EXPECT_EQ(queue.take_log(), Log{});
+    queue.core.requeue(queue.positions[0], 1, Return::kFailed);
+    EXPECT_EQ(queue.take_log(), (Log{"2:a!", "2:b", "2:c"}));
+  }
+}
+
+TEST(QueueCoreSingleActive, PendingOfferDoesNotOvertakeAReturnedMessage) {
+  for (const OrderRules& rules : {OrderRules{GroupBy{}, -1}, OrderRules{.time_header = "eta"}}) {
+    QueueSettings settings{.single_active_consumer = true};
+    settings.order = rules;
+    World queue(settings);
+    queue.consume(1, 2);
+    queue.consume(2);
+    for (const char* body : {"a", "b", "c"}) queue.publish(body, {}, true);
+    queue.core.announced(UINT64_MAX);
+    queue.core.acknowledge(queue.positions.at(0), 1);
+    queue.core.cancel(World::key(1), Outstanding::kReturned);
+    queue.core.requeue(queue.positions.at(1), 1, Return::kFailed);
+    while (queue.core.choice().announcements().size() != 0) queue.core.announced(UINT64_MAX);
+    EXPECT_EQ(queue.take_log(), (Log{"1:a", "1:b", "2:b!", "2:c"}));
+  }
 }
 
 TEST(QueueCoreSingleActive, PriorityTakesOverInAQuorumQueueOnly) {

@@ -291,6 +291,39 @@ TEST_F(QueueProxyTest, TheSingleActiveConsumerStaysTheSameWhoeverLeads) {
   }
 }
 
+TEST_F(QueueProxyTest, ASingleActiveConsumerWithRedeliveredMessagesStaysUnderANewLeader) {
+  for (std::size_t n = 1; n <= kNodes; ++n) {
+    nodes_[n] = std::make_unique<Node>(n, wire_, kNodes, true);
+  }
+  for (std::size_t n = 1; n <= kNodes; ++n) node(n).queue->bootstrap();
+  run();
+  consume(2);
+  consume(3, 1);
+  publish(1, "a");
+  publish(1, "b");
+  run();
+  ask(2, CancelCall{{kClient, 1, 1}, Outstanding::kReturned});
+  node(2).queue->settle(node(2).host.delivered.at(0).position, 2, Settlement::kRequeue, false);
+  node(2).host.delivered.clear();
+  consume(2);
+  transfer_to(2);
+  acknowledge(3, 0);
+  EXPECT_EQ(delivered(3), (std::vector<std::string>{"a again", "b again"}));
+  EXPECT_TRUE(delivered(2).empty());
+}
+
+TEST_F(QueueProxyTest, ALeaderThatWasPausedDeliversNothingOnItsOldLease) {
+  consume(1, 1);
+  publish(1, "a");
+  publish(1, "b");
+  run();
+  lose(1);
+  wait(4000);
+  node(1).is_up = true;
+  acknowledge(1, 0);
+  EXPECT_EQ(delivered(1), std::vector<std::string>{"a"});
+}
+
 TEST_F(QueueProxyTest, ASingleActiveConsumerThatComesBackWaitsForItsTurn) {
   for (std::size_t n = 1; n <= kNodes; ++n) {
     nodes_[n] = std::make_unique<Node>(n, wire_, kNodes, true);
@@ -624,7 +657,7 @@ TEST_F(QueueProxyTest, AnUnseenMessageIsFlaggedOnlyWhenItComesAfterALaterOne) {
   run();
   acknowledge(2, 0);
   acknowledge(2, 1);
-  EXPECT_EQ(delivered(2), (std::vector<std::string>{"b", "c", "a again"}));
+  EXPECT_EQ(delivered(2), (std::vector<std::string>{"b", "a again", "c"}));
 }
 
 TEST_F(QueueProxyTest, UnseenMessagesKeepTheirOrderHoweverTheyReturn) {

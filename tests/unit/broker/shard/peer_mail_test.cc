@@ -66,6 +66,23 @@ TEST(PeerMail, SubscriptionWithoutLinkCreditHasTheBytesOfRelease030) {
                                        21));
 }
 
+// A further byte would make an older node misread the rest of the batch.
+TEST(PeerMail, MailWithAdditionsHasTheSizeOfRelease040) {
+  const auto size_of = [](const PeerMail& mail) {
+    PeerWriter writer(kHere);
+    write_peer_mail(writer, mail);
+    return writer.size();
+  };
+  EXPECT_EQ(size_of(PeerSlice{8, {.time = 1, .steady_time = 1}}), 8U);
+  EXPECT_EQ(size_of(PeerCall{8, {}, CancelCall{{}, Outstanding::kReturned}}), 7U);
+  EXPECT_EQ(size_of(PeerCall{8, {}, StreamCall{StoreOffset{"a", 1}}}), 9U);
+}
+
+TEST(PeerMail, WholeCallBringsItsAdditions) {
+  const auto read = sent(PeerWholeCall{{8, {}, StreamCall{StoreOffset{.came_at = 5}}}});
+  EXPECT_EQ(stream_call_in<StoreOffset>(read.call.call)->came_at, 5U);
+}
+
 TEST(PeerMail, SubscriptionBringsItsLinkCreditAndItsFilter) {
   const LinkCredit link{7, 2, {9, 3, true, true}};
   SubscribeCall call{{kClientHere, 1, 2}, {.has_link_credit = true}, nullptr, {}, link};
