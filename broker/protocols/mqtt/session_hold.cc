@@ -32,6 +32,7 @@ void SessionHold::claim(SessionRecord wanted, bool clean_start,
   const auto claim = std::make_shared<SessionClaim>(
       SessionClaim{session_.client_id(), nonce_, clean_start, std::move(wanted)});
   claim->came_at = came_at;
+  claim->age = static_cast<std::uint64_t>(delay);
   const bool has_paused = shard.connections().recent_pause().count() != 0;
   claim->follows_pause = has_paused && shard.is_in_cluster() &&
                          !session_.connection().is_fresh(shard.connections().since_pause());

@@ -220,7 +220,8 @@ Plan::Plan(std::uint64_t seed, std::string_view shortages, bool with_streams, bo
   if (!is_calm && of_memory.one_in(4))
     configuration += "vm_memory_high_watermark.absolute = 16MiB\n";
   add_steps(*this, dice, backup_activities(), pick(dice, {0U, 0U, 1U}), excluded);
-  if (dice.one_in(4)) {
+  const bool has_login_backends = dice.one_in(4);
+  if (has_login_backends) {
     add_steps(*this, dice, login_activities(), pick(dice, {1U, 4U}), excluded);
     configuration += login_configuration(dice);
   }
@@ -233,6 +234,7 @@ Plan::Plan(std::uint64_t seed, std::string_view shortages, bool with_streams, bo
     add_stream_clients(*this, own, excluded);
   } else if (own.one_in(3) || always_mixes) {
     mix_protocols(*this, own, excluded);
+    if (has_login_backends) add_steps(*this, own, mqtt_login_activities(), 2, excluded);
   }
   if (Dice own(~setup_seed); own.one_in(is_calm ? 2 : 6))
     add_steps(*this, own, watch_activities(), 2, excluded);

@@ -48,6 +48,7 @@ std::span<const Activity> incident_activities();
 std::span<const Activity> transfer_activities();
 std::span<const Activity> watch_activities();
 std::span<const Activity> login_activities();
+std::span<const Activity> mqtt_login_activities();
 std::string login_configuration(Dice& dice);  // The lines of rabbitmq.conf that those need.
 std::span<const Activity> mqtt_activities();  // Those are in protocols/.
 std::span<const Activity> amqp10_activities();

@@ -80,6 +80,8 @@ struct World {
   std::map<MessageId, std::size_t> bare_messages;
   std::vector<Queue*> partitions;  // Of the super stream, which a run with stream clients has.
   std::vector<std::shared_ptr<TrackedName>> tracked_names;
+  // The login application does not answer for these users. True means that a node has asked.
+  std::map<std::string, bool> held_logins;
 
   Condition disturbed;
   Condition removing_members;

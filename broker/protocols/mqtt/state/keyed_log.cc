@@ -72,9 +72,9 @@ bool KeyedLog::has_news() const {
 
 std::int64_t KeyedLog::clock_difference() const {
   constexpr std::int64_t kUsual = 2000;
-  if (!leaders_clock_) return 0;
+  if (!leaders_wall_clock_) return 0;
   const auto ahead =
-      static_cast<std::int64_t>(*leaders_clock_ + shard_.uptime() - shard_.wall_time());
+      static_cast<std::int64_t>(*leaders_wall_clock_ + shard_.uptime() - shard_.wall_time());
   return std::abs(ahead) > kUsual ? ahead : 0;
 }
 
@@ -141,7 +141,7 @@ QueuePosition KeyedLog::end_at(std::uint64_t uptime) const {
 }
 
 std::uint64_t KeyedLog::leaders_time_at(std::uint64_t uptime) {
-  return leaders_clock_.value_or(shard_.wall_time() - shard_.uptime()) + uptime;
+  return leaders_wall_clock_.value_or(shard_.wall_time() - shard_.uptime()) + uptime;
 }
 
 // A write that was held up yields to another node's write that this node had not read then, and
@@ -342,6 +342,7 @@ void KeyedLog::read() {
 }
 
 void KeyedLog::browse(std::optional<MessagePlace> from) {
+  round_->browsed_at = shard_.uptime();
   shard_.post(round_->queue.shard,
               BrowseMail{round_->queue,
                          {.backward = round_->rebuilt != nullptr, .from = from},
@@ -355,12 +356,9 @@ void KeyedLog::on_slice(const BrowseSlice& slice) {
     is_loaded_ = false;
     return read();
   }
-  if (slice.time != 0) {
-    constexpr std::uint64_t kJump = 400;  // Milliseconds.
-    if (leaders_clock_ && slice.time > leaders_time_at(shard_.uptime()) + kJump)
-      clock_jumped_at_ = shard_.uptime();
-    leaders_clock_ = slice.time - shard_.uptime();
-  }
+  if (slice.time != 0) leaders_wall_clock_ = slice.time - shard_.uptime();
+  if (slice.steady_time != 0)
+    clock_.note(slice.steady_origin, slice.steady_time, round_->browsed_at, shard_.uptime());
   if (slice.is_damaged) {
     log::error(log::Category::kStorage, "{} messages of queue '{}' in vhost '{}' are damaged",
                slice.in_chunk, queue_name_, vhost_);

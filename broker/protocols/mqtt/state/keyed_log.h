@@ -18,6 +18,7 @@
 
 #include "broker/base/fifo.h"
 #include "broker/protocols/mqtt/state/keyed_index.h"
+#include "broker/protocols/mqtt/state/leaders_clock.h"
 #include "broker/queue/interfaces/browsing.h"
 #include "broker/queue/interfaces/queue_pulse.h"
 #include "broker/shard/shard.h"
@@ -55,10 +56,7 @@ class KeyedLog : public std::enable_shared_from_this<KeyedLog> {
   std::uint64_t loaded_at() const { return loaded_at_; }
   // The milliseconds by which the clock of the log's leader is ahead, or 0 if the clocks agree.
   std::int64_t clock_difference() const;
-  // It is early by the time that the leader's last answer took to arrive.
-  std::uint64_t leaders_time_at(std::uint64_t uptime);
-  // The uptime at which this node has last seen the leader's time jump forward.
-  std::uint64_t clock_jumped_at() const { return clock_jumped_at_; }
+  const LeadersClock& clock() const { return clock_; }
   // So many bytes wait to be stored that nobody should begin further work that writes.
   bool is_full() const;
   // For any thread: the log is full, or needs a disk that has an alarm.
@@ -114,7 +112,7 @@ class KeyedLog : public std::enable_shared_from_this<KeyedLog> {
     bool has_failed_mark = false;
     bool creates = false;
     QueuePosition end_before = 0;
-    std::uint64_t began_at = 0;
+    std::uint64_t began_at = 0, browsed_at = 0;
     QueueId queue{};
     std::unique_ptr<KeyedIndex> rebuilt{};
   };
@@ -134,6 +132,8 @@ class KeyedLog : public std::enable_shared_from_this<KeyedLog> {
   void on_pulse(const std::shared_ptr<const QueuePulse>& pulse);
   bool has_news() const;
   bool may_stamp() const;
+  // The leader's wall time. It is early by the time that the last answer took to arrive.
+  std::uint64_t leaders_time_at(std::uint64_t uptime);
   void stamp(Write& write);
   QueuePosition end_at(std::uint64_t uptime) const;
   void on_declared(const TopologyAnswer& answer);
@@ -161,8 +161,9 @@ class KeyedLog : public std::enable_shared_from_this<KeyedLog> {
   std::shared_ptr<const QueuePulse> pulse_;
   std::uint64_t read_changes_ = 0, read_history_ = 0;  // Of the pulse.
   bool has_failed_round_ = false;
-  std::uint64_t first_live_epoch_ = 0, loaded_at_ = 0, clock_jumped_at_ = 0;
-  std::optional<std::uint64_t> leaders_clock_;  // Its time minus this shard's uptime.
+  std::uint64_t first_live_epoch_ = 0, loaded_at_ = 0;
+  LeadersClock clock_{shard_.wall_time() - shard_.uptime()};
+  std::optional<std::uint64_t> leaders_wall_clock_;  // Its time minus this shard's uptime.
   KeyVersion last_stamp_;
   // The uptime and the log's end at the last ticks, and this node's stamps since. Both ascend.
   std::array<std::pair<std::uint64_t, QueuePosition>, 4> earlier_ends_{};

@@ -183,6 +183,7 @@ struct SessionStore::Claiming {
   std::uint64_t unseen_from = UINT64_MAX;  // Such an epoch has appeared while the CONNECT waited.
   std::uint64_t first_epoch = 0;           // Of the record that the node knew when the claim came.
   std::uint64_t checked_epoch = 0;         // Of the last record that it was compared with.
+  bool is_held_up = false;                 // The CONNECT has waited long before its claim.
   bool knows_queues = false;
   bool has_read_again = false;
   KeyVersion predecessor{};
@@ -210,12 +211,13 @@ void SessionStore::claim(SessionClaim claim,
   if (claiming->claim.is_abandoned) claiming->yields_from = first_epoch_of_last(kRecentSeconds);
   note_holder(*claiming);
   claiming->first_epoch = claiming->seen.epoch;
-  const std::uint64_t age = shard_.wall_time() - claiming->claim.came_at;
+  const auto waited = static_cast<std::uint64_t>(std::max<std::int64_t>(
+      (shard_.now() - claiming->claim.made_at) / std::chrono::milliseconds(1), 0));
+  const std::uint64_t age = claiming->claim.age + waited;
   claiming->came_at_uptime = shard_.uptime() - age;
-  if (age > kHeldUp) claiming->unseen_from = first_epoch_of_last(age / 1000 + 1);
-  const auto waited = (shard_.now() - claiming->claim.made_at) / std::chrono::milliseconds(1);
-  if (waited > 0)
-    claiming->seen_at -= std::min(claiming->seen_at, static_cast<std::uint64_t>(waited));
+  claiming->is_held_up = age > kHeldUp;
+  claiming->unseen_from = first_epoch_of_last(age / 1000 + 1);
+  claiming->seen_at -= std::min(claiming->seen_at, waited);
   try_claim(claiming);
   if (!claiming->then) return;
   shard_.run_after(std::chrono::milliseconds(kForClaim), [weak = std::weak_ptr(claiming)] {
@@ -261,7 +263,7 @@ void SessionStore::decide(const ClaimPtr& claiming, std::uint64_t read_at) {
     return learn_queues(claiming);
   claiming->version = {table_.log->index().next_epoch(), claiming->claim.nonce};
   claiming->claim.wanted.came_by =
-      table_.log->leaders_time_at(claiming->came_at_uptime) + (shard_.uptime() - read_at);
+      table_.log->clock().at(claiming->came_at_uptime) + (shard_.uptime() - read_at);
   races_.begin(claiming->claim.client_id, claiming->claim.nonce, claiming->seen);
   clear_the_way(claiming, old, claiming->seen);
 }
@@ -288,7 +290,7 @@ void SessionStore::look_at_client(const ClaimPtr& claiming, std::uint64_t read_a
 // By the leader's clock.
 bool SessionStore::came_before(const KeyedIndex::Entry& entry, std::uint64_t uptime) const {
   const std::uint64_t came_by = record_of(&entry).came_by;
-  return came_by != 0 && came_by <= table_.log->leaders_time_at(uptime);
+  return came_by != 0 && came_by <= table_.log->clock().at(uptime);
 }
 
 // The log may be ahead of this node's definitions, and a session without its queues would be ended.
@@ -324,11 +326,12 @@ bool SessionStore::is_newer(const KeyedIndex::Entry& entry, const Claiming& clai
   const KeyedLog& log = *table_.log;
   const std::uint64_t came_at = claiming.came_at_uptime;
   if (entry.is_tombstone || entry.version.nonce == claiming.claim.nonce) return false;
-  if (log.clock_jumped_at() <= came_at && came_before(entry, came_at + kSimultaneous)) return false;
+  const bool has_jumped = log.clock().has_jumped_since(came_at);
+  if (!has_jumped && came_before(entry, came_at + kSimultaneous)) return false;
   if (is_after(entry, claiming.claim.came_at) && !is_after(entry, shard_.wall_time())) return true;
   if (!came_before(entry, came_at + kSimultaneous) && came_before(entry, shard_.uptime()))
     return true;
-  return entry.version.epoch >= claiming.unseen_from &&
+  return (claiming.is_held_up || has_jumped) && entry.version.epoch >= claiming.unseen_from &&
          (entry.version.epoch >= log.first_live_epoch() || log.loaded_at() >= came_at);
 }
 

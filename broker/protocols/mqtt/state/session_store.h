@@ -44,6 +44,7 @@ struct SessionClaim {
   bool is_abandoned = false;  // The client has left without a further packet.
   Shard::Clock::time_point made_at = Shard::Clock::now();
   std::uint64_t came_at = 0;  // The wall time at which the CONNECT has reached this machine.
+  std::uint64_t age = 0;      // The milliseconds from then until `made_at`.
   // Looks at the socket again. It answers on any thread, and not at all if the connection is
   // closing.
   std::function<void(std::function<void(Claimant)>)> look_at_client{};

@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "tests/sim/cluster/activities/claim.h"
+#include "tests/sim/cluster/activities/wrong_clock.h"
 
 namespace coney::sim::cluster {
 namespace {
@@ -221,13 +222,8 @@ void restore_backup(World& world, Dice& dice) {
 void step_clock(World& world, Dice& dice) {
   const Disturbance disturbance(world);
   Node& node = world.any_node(dice);
-  const Time step = pick<Time>(dice, {-1h, -5s, 5s, 1h});
-  note("sets the clock of {} by {} s", node.name(), seconds(step));
-  world.has_moved_clocks = true;
-  node.machine().step_wall_clock(step);
+  const WrongClock wrong(world, node, pick<Time>(dice, {-1h, -5s, 5s, 1h}));
   let_it_last(world, dice);
-  node.machine().step_wall_clock(-step);
-  note("sets the clock of {} right", node.name());
 }
 
 constexpr unsigned kOfNode = Activity::kIsFault, kOfLinks = kOfNode | Activity::kNeedsCluster,

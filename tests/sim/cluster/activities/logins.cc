@@ -1,6 +1,6 @@
 // Clients whom a web application or a token admits. The application answers some users late,
 // wrongly or never. Whatever it does, nothing is allowed that it has not allowed, and a channel's
-// messages stay in order.
+// messages stay in order. A connection whose login is slow does not replace a newer one.
 
 #include <netinet/in.h>
 #include <openssl/hmac.h>
@@ -8,6 +8,9 @@
 #include <unistd.h>
 
 #include "mgmt-ui/base/http/base64.h"
+#include "tests/sim/cluster/activities/wrong_clock.h"
+#include "tests/sim/cluster/protocols/mqtt_checks.h"
+#include "tests/sim/cluster/protocols/mqtt_client.h"
 #include "tests/sim/cluster/world.h"
 
 namespace coney::sim::cluster {
@@ -33,10 +36,20 @@ std::string reply_to(std::string_view request, Dice& dice) {
   return fmt::format("HTTP/1.1 {}\r\nContent-Length: {}\r\n\r\n{}", status, body.size(), body);
 }
 
-void serve_connection(int fd, Dice dice) {
+void wait_while_held(World& world, std::string_view request) {
+  const auto held = std::ranges::find_if(world.held_logins, [request](const auto& each) {
+    return request.find(each.first) != request.npos;
+  });
+  if (held == world.held_logins.end()) return;
+  held->second = true;
+  for (const std::string user = held->first; world.held_logins.contains(user);) sleep(10ms);
+}
+
+void serve_connection(World& world, int fd, Dice dice) {
   std::string request, piece(4096, '\0');
   for (ssize_t count = 0; (count = ::recv(fd, piece.data(), piece.size(), 0)) > 0;) {
     if (!request.append(piece, 0, static_cast<std::size_t>(count)).ends_with("\r\n\r\n")) continue;
+    wait_while_held(world, request);
     const std::string reply = reply_to(std::exchange(request, {}), dice);
     if (reply.empty()) break;
     ::send(fd, reply.data(), reply.size(), MSG_NOSIGNAL);
@@ -51,11 +64,12 @@ void start_application(World& world, Dice& dice) {
   if (::bind(listener, reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0 ||
       ::listen(listener, 128) != 0)
     os::scheduler().stop("the login application cannot listen");
-  World::start_thread("login application", [listener, seed = dice.next()] {
+  World::start_thread("login application", [&world, listener, seed = dice.next()] {
     Dice own(seed);
     for (int fd = 0; (fd = ::accept(listener, nullptr, nullptr)) >= 0;) {
-      World::start_thread("login application",
-                          [fd, its = own.next()] { serve_connection(fd, Dice(its)); });
+      World::start_thread("login application", [&world, fd, its = own.next()] {
+        serve_connection(world, fd, Dice(its));
+      });
     }
   });
 }
@@ -148,6 +162,80 @@ void log_in_by_token(World& world, Dice& dice) {
   }
 }
 
+// Starts a client with Clean Start whose login is held. It may give up before it has an answer.
+os::Thread& start_held_login(World& world, Dice& dice, mqtt::Connect connect) {
+  connect.is_clean = true;
+  connect.user = connect.client_id;
+  world.held_logins[connect.user] = false;
+  const Time patience = pick<Time>(dice, {100ms, 15s, 15s});
+  return World::start_thread("held login", [&node = world.any_node(dice), connect, patience] {
+    try {
+      const MqttClient client(node, connect, nullptr, patience);
+    } catch (const Closed& closed) {
+      trace(Verbosity::kLogs, "is not connected: {}", closed.text);
+    }
+  });
+}
+
+// Returns whether the broker has acknowledged the session.
+bool begin_session(World& world, Node& node, const mqtt::Connect& connect) {
+  const Time began = now();
+  try {
+    MqttClient(node, connect).subscribe(connect.client_id, 1);
+    return true;
+  } catch (const Closed& closed) {
+    world.judge(closed, began, nullptr);
+    return false;
+  }
+}
+
+void expect_session(World& world, Node& node, const mqtt::Connect& connect) {
+  const Time began = now();
+  try {
+    if (!MqttClient(node, connect).is_session_present() &&
+        !world.may_have_lost(session_queue(world, connect)))
+      violate(16, "an older CONNECT has ended the session of {}", connect.client_id);
+  } catch (const Closed& closed) {
+    world.judge(closed, began, nullptr);
+  }
+}
+
+// `meanwhile` is called when the newer connection has been answered, and the older one still waits.
+void overtake_held_login(World& world, Dice& dice, const std::function<void()>& meanwhile) {
+  start_application(world, dice);
+  const mqtt::Connect connect = lasting_client(dice, "overtaker");
+  note("connects as {} while an earlier login waits", connect.client_id);
+  os::Thread& older = start_held_login(world, dice, connect);
+  const bool& is_held = world.held_logins.at(connect.client_id);
+  while (!is_held && !older.fiber.has_ended()) sleep(10ms);
+  const bool has_arrived = is_held;
+  sleep(pick<Time>(dice, {150ms, 600ms}));  // CONNECTs within 0.1 s count as simultaneous.
+  const bool has_session = has_arrived && begin_session(world, world.any_node(dice), connect);
+  meanwhile();
+  world.held_logins.erase(connect.client_id);
+  World::join(older);
+  sleep(1s);
+  if (has_session) expect_session(world, world.any_node(dice), connect);
+}
+
+void overtake_login(World& world, Dice& dice) {
+  overtake_held_login(world, dice, [] {});
+}
+
+void overtake_login_with_wrong_clock(World& world, Dice& dice) {
+  const Disturbance disturbance(world);
+  Node& node = world.any_node(dice);
+  auto wrong = std::make_unique<WrongClock>(world, node, pick<Time>(dice, {-1h, -5s, 5s, 1h}));
+  overtake_held_login(world, dice, [&] {
+    if (dice.one_in(2)) wrong.reset();
+  });
+}
+
+constexpr Activity kMqttLogins[] = {
+    {"overtake a login", 1, 0, overtake_login},
+    {"overtake a login with a wrong clock", 2, Activity::kIsFault, overtake_login_with_wrong_clock},
+};
+
 constexpr Activity kLogins[] = {
     {"log in by application", 2, 0, log_in_by_application},
     {"log in by token", 1, 0, log_in_by_token},
@@ -157,6 +245,10 @@ constexpr Activity kLogins[] = {
 
 std::span<const Activity> login_activities() {
   return kLogins;
+}
+
+std::span<const Activity> mqtt_login_activities() {
+  return kMqttLogins;
 }
 
 std::string login_configuration(Dice& dice) {

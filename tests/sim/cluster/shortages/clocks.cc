@@ -3,6 +3,7 @@
 #include <array>
 
 #include "tests/sim/cluster/activities/claim.h"
+#include "tests/sim/cluster/activities/wrong_clock.h"
 #include "tests/sim/cluster/checks/staging.h"
 #include "tests/sim/cluster/publisher.h"
 #include "tests/sim/cluster/shortages/shortage.h"
@@ -10,27 +11,6 @@
 
 namespace coney::sim::cluster {
 namespace {
-
-// The node's clock has the error while this lives.
-class WrongClock {
- public:
-  WrongClock(World& world, Node& node, Time error) : node_(node), error_(error) {
-    world.has_moved_clocks = true;
-    step(error_);
-  }
-  WrongClock(const WrongClock&) = delete;
-  WrongClock& operator=(const WrongClock&) = delete;
-  ~WrongClock() { step(-error_); }
-
- private:
-  void step(Time by) {
-    note("sets the clock of {} by {} s", node_.name(), seconds(by));
-    node_.machine().step_wall_clock(by);
-  }
-
-  Node& node_;
-  const Time error_;
-};
 
 // The node may lead other queues, whose longest time to live is 23 days.
 Time hours_ahead(Dice& dice) {

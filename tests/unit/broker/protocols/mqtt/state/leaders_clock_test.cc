@@ -1,0 +1,36 @@
+#include "broker/protocols/mqtt/state/leaders_clock.h"
+
+#include <gtest/gtest.h>
+
+namespace coney {
+namespace {
+
+TEST(LeadersClock, SlowAnswerIsNoJump) {
+  LeadersClock clock(0);
+  clock.note(1, 50'100, 100, 101);
+  clock.note(2, 50'200, 200, 3000);
+  EXPECT_EQ(clock.at(3000), 50'200U);
+  clock.note(3, 54'000, 4000, 4000);
+  EXPECT_EQ(clock.at(5000), 55'000U);
+  EXPECT_FALSE(clock.has_jumped_since(0));
+}
+
+TEST(LeadersClock, DriftIsNoJump) {
+  LeadersClock clock(0);
+  clock.note(1, 50'100, 100, 100);
+  clock.note(1, 151'000, 100'000, 100'000);
+  EXPECT_FALSE(clock.has_jumped_since(0));
+}
+
+TEST(LeadersClock, AnotherLeadersTimeIsAJumpInEitherDirection) {
+  for (const std::uint64_t time : {50'800, 51'200}) {
+    LeadersClock clock(0);
+    clock.note(1, 50'100, 100, 101);
+    clock.note(2, time, 1000, 1001);
+    EXPECT_TRUE(clock.has_jumped_since(900));
+    EXPECT_FALSE(clock.has_jumped_since(1002));
+  }
+}
+
+}  // namespace
+}  // namespace coney
