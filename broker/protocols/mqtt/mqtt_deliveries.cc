@@ -45,6 +45,7 @@ void MqttDeliveries::deliver(const Consumer& consumer, DeliveryTag first, bool r
       (source != FilterSet::Source::kShared && session_.hold().record().is_imported);
   const bool splits =
       session_.hold().record().follows_mosquitto && session_.version() == mqtt::Version::k5;
+  if (!consumer.no_ack) last_tag_ = first + messages.size() - 1;
   std::vector<mqtt::SubscriptionOptions> overlapping;
   for (const MessageRef& message : messages) {
     overlapping.clear();
@@ -112,6 +113,8 @@ bool MqttDeliveries::try_to_send(const MqttView& view, const MessageRef& message
     return true;
   }
   if (token != 0 && session_.publisher().answers_next(token)) return false;
+  if (outgoing.qos == 2 && derives_ids_ && !outgoing.is_shared && !is_stored(outgoing.tag))
+    return false;
   const mqtt::PacketId id = outgoing.qos == 0 ? 0 : choose_id(outgoing);
   if (outgoing.qos != 0 && id == 0) return false;
   if (outgoing.qos == 2 && session_.hold().record().lost_ids.may_include(id) &&
@@ -127,6 +130,42 @@ bool MqttDeliveries::try_to_send(const MqttView& view, const MessageRef& message
     in_flight_.push_back({id, outgoing.tag, token});
   }
   return true;
+}
+
+const CatalogQueue* MqttDeliveries::find_own_queue() {
+  const CatalogQueue* queue = find_queue_in(session_.scope().shard(), session_.scope().vhost_name(),
+                                            subscription_queue_name(session_.client_id(), 1));
+  return queue && queue->id.valid() ? queue : nullptr;
+}
+
+// A queue without replicas delivers a message before its sync. If it then lost the message, the
+// client would get the repetition with another id, and never be told to release the first id.
+bool MqttDeliveries::is_stored(DeliveryTag tag) {
+  if (tag <= stored_tag_) return true;
+  if (const CatalogQueue* queue = find_own_queue(); queue && !queue->members.empty()) {
+    stored_tag_ = last_tag_;
+    return true;
+  }
+  // The queue may be on the stack, and logs the message only afterwards.
+  if (!std::exchange(awaits_storage_, true)) session_.later<>([this] { await_storage(); })();
+  return false;
+}
+
+// In every release, a queue answers a removal when all its earlier records are on disk.
+void MqttDeliveries::await_storage() {
+  const auto stored = session_.later<QueueAnswer>([this,
+                                                   tag = last_tag_](const QueueAnswer& answer) {
+    if (answer.status != QueueStatus::kOk) {
+      return session_.connection().disconnect(mqtt::Reason::kImplementationSpecificError,
+                                              "the session's queue was deleted or is unreachable");
+    }
+    awaits_storage_ = false;
+    stored_tag_ = std::max(stored_tag_, tag);
+    send_waiting();
+  });
+  const CatalogQueue* queue = find_own_queue();
+  if (!queue) return stored({.status = QueueStatus::kGone});
+  session_.scope().shard().routes().tell(queue->id, RemoveCall{}, {.then = stored});
 }
 
 bool MqttDeliveries::has_token(std::uint64_t token) {
@@ -351,9 +390,8 @@ void MqttDeliveries::forget_spare_tokens() {
 }
 
 void MqttDeliveries::forget_behind_backlog(const std::set<std::uint64_t>& tokens) {
-  const CatalogQueue* queue = find_queue_in(session_.scope().shard(), session_.scope().vhost_name(),
-                                            subscription_queue_name(session_.client_id(), 1));
-  if (!queue || !queue->id.valid()) return;
+  const CatalogQueue* queue = find_own_queue();
+  if (!queue) return;
   const auto counted = session_.later<QueueAnswer>([this, tokens](const QueueAnswer& answer) {
     if (answer.status == QueueStatus::kOk && answer.messages == 0) drained_ = tokens;
   });

@@ -3,7 +3,8 @@
 // its acknowledgements. Lives in its MqttSession, and is used only on that shard.
 //
 // In a lasting session a packet id derives from the message's position in its queue, so the message
-// has the same id on any later connection, even after a crash. After PUBREC, the id and the
+// has the same id on any later connection, even after a crash. With QoS 2 it is therefore sent only
+// when its queue has stored it. After PUBREC, the id and the
 // message's token are stored before PUBREL is sent and the message leaves its queue.
 
 #include <cstdint>
@@ -60,11 +61,14 @@ class MqttDeliveries {
     std::uint64_t token = 0;  // Is 0 for QoS 1.
   };
 
-  // Returns false if the message has to wait for the window, for its packet id, or for the
+  // Returns false if the message has to wait for the disk, the window, its packet id, or for the
   // PUBREC of the client's own PUBLISH.
   bool try_to_send(const MqttView& view, const MessageRef& message, const Outgoing& outgoing);
   void send_for_each(const MqttView& view, const MessageRef& message, const Outgoing& whole,
                      std::vector<mqtt::SubscriptionOptions>& subscriptions);
+  bool is_stored(DeliveryTag tag);
+  void await_storage();
+  const CatalogQueue* find_own_queue();
   bool has_token(std::uint64_t token);
   bool is_in_use(mqtt::PacketId id);
   // Returns 0 if the message can have no id now.
@@ -96,6 +100,9 @@ class MqttDeliveries {
   // has read them.
   std::optional<unsigned> presumed_block_;
 
+  // The last delivery, and the last one that is known to outlive a loss of power.
+  DeliveryTag last_tag_ = 0, stored_tag_ = 0;
+  bool awaits_storage_ = false;
   std::uint8_t tokens_since_look_ = 0;
   mqtt::PacketId last_id_ = 0;
   // The queue has no further copies with these tokens, but some may be on their way.

@@ -1,6 +1,7 @@
 // QoS 2 between two persistent sessions. Both clients move between nodes in the middle of their
 // handshakes, and the publisher sends again what was not acknowledged.
 
+#include "tests/sim/cluster/activities/claim.h"
 #include "tests/sim/cluster/activities/reconnect.h"
 #include "tests/sim/cluster/protocols/mqtt_checks.h"
 #include "tests/sim/cluster/protocols/mqtt_client.h"
@@ -36,6 +37,17 @@ class ExactlyOnce {
     World::join(receiving);
     end_session(world_, dice, sender_);
     end_session(world_, dice, receiver_);
+  }
+
+  // A delivery may be quicker than the sync of its message.
+  void cut_power_behind_delivery() {
+    sleep(1s);
+    for (delivering_ = nullptr; !delivering_ && now() < world_.busy_until;) sleep(1ms);
+    Node* const node = delivering_;
+    if (!node || node->is_claimed || now() >= world_.busy_until) return;
+    const Claim claim(world_, *node);
+    note("cuts the power of {}", node->name());
+    node->cut_power();
   }
 
  private:
@@ -112,7 +124,10 @@ class ExactlyOnce {
       return std::make_unique<MqttClient>(node, receiver_, &received_);
     };
     run_sessions(world_, dice, nullptr, goes_on, open, [&](MqttClient& client) {
-      client.on_message = std::bind_front(&ExactlyOnce::take_message, this);
+      client.on_message = [this, &client](const mqtt::Publish& message) {
+        delivering_ = &client.node();
+        take_message(message);
+      };
       if (is_subscribed_ && !world_.may_have_lost(queue_)) {
         check_session_is_present(receiver_, client.node(), client.is_session_present());
       } else {
@@ -157,6 +172,7 @@ class ExactlyOnce {
   MqttState sent_, received_;
   std::vector<Letter> letters_;  // A message's payload is its index.
   Time sends_until_{};
+  Node* delivering_ = nullptr;  // The node of the last delivery.
   bool is_subscribed_ = false, is_finished_ = false, has_had_burst_ = false;
 };
 
@@ -164,6 +180,13 @@ class ExactlyOnce {
 
 void send_exactly_once(World& world, Dice& dice) {
   ExactlyOnce(world, dice).run(dice);
+}
+
+void cut_power_in_handshake(World& world, Dice& dice) {
+  ExactlyOnce clients(world, dice);
+  os::Thread& fault = World::start_thread("power", [&] { clients.cut_power_behind_delivery(); });
+  clients.run(dice);
+  World::join(fault);
 }
 
 }  // namespace coney::sim::cluster

@@ -21,6 +21,8 @@ constexpr Activity kMqttActivities[] = {
     {"stay with a short expiry", 2, Activity::kLingers, stay_with_short_expiry},
     {"stay away", 2, 0, stay_away},
     {"fetch many retained messages", 1, Activity::kLingers, fetch_many_retained},
+    {"cut the power in a handshake", 1, Activity::kIsFault | Activity::kLingers,
+     cut_power_in_handshake},
     {"lose the node of a will", 1, kFaultInCluster, lose_node_of_will},
     {"cut off a bystander", 1, kFaultInCluster, cut_off_bystander},
     {"cut off a retainer", 2, kFaultInCluster, cut_off_retainer},
