@@ -359,6 +359,7 @@ void KeyedLog::on_slice(const BrowseSlice& slice) {
   if (slice.time != 0) leaders_wall_clock_ = slice.time - shard_.uptime();
   if (slice.steady_time != 0)
     clock_.note(slice.steady_origin, slice.steady_time, round_->browsed_at, shard_.uptime());
+  if (slice.steady_time == 0 && shard_.is_in_cluster()) clock_.note_silence();
   if (slice.is_damaged) {
     log::error(log::Category::kStorage, "{} messages of queue '{}' in vhost '{}' are damaged",
                slice.in_chunk, queue_name_, vhost_);

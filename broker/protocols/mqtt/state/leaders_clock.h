@@ -23,11 +23,15 @@ class LeadersClock {
     if (source != source_.value_or(source) &&
         (time > at(answered_at) + error_ + kTolerance || time + kTolerance < at(asked_at)))
       jumped_at_ = answered_at;
+    is_known_ = true;
     source_ = source;
     origin_ = time - answered_at;
     error_ = answered_at - asked_at;
   }
+  // A leader of release 0.4.0 tells no time, so the nodes have no common clock.
+  void note_silence() { is_known_ = false; }
 
+  bool is_known() const { return is_known_; }
   // It is early by the time that the leader's last answer took to arrive.
   std::uint64_t at(std::uint64_t uptime) const { return origin_ + uptime; }
   bool has_jumped_since(std::uint64_t uptime) const { return jumped_at_ >= uptime; }
@@ -35,6 +39,7 @@ class LeadersClock {
  private:
   std::uint64_t origin_, error_ = 0;
   std::optional<std::uint64_t> source_, jumped_at_;
+  bool is_known_ = true;
 };
 
 }  // namespace coney

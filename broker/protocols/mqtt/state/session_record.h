@@ -75,7 +75,7 @@ struct SessionRecord {
   std::vector<DueRetained> due_retained{};
   std::vector<std::uint64_t> repeated{};  // The seeds of the last messages that were routed again.
   LostIds lost_ids{};
-  // The CONNECT came no later than this, by the LeadersClock. Release 0.4.0 has 0.
+  // The CONNECT came no later than this, by the LeadersClock. 0 is unknown.
   std::uint64_t came_by = 0;
   // Is set if the client may declare the queue that shows its delayed will. It is not stored.
   std::shared_ptr<const WillQueue> will_queue{};

@@ -262,8 +262,9 @@ void SessionStore::decide(const ClaimPtr& claiming, std::uint64_t read_at) {
       shard_.is_in_cluster())
     return learn_queues(claiming);
   claiming->version = {table_.log->index().next_epoch(), claiming->claim.nonce};
+  const LeadersClock& clock = table_.log->clock();
   claiming->claim.wanted.came_by =
-      table_.log->clock().at(claiming->came_at_uptime) + (shard_.uptime() - read_at);
+      clock.is_known() ? clock.at(claiming->came_at_uptime) + (shard_.uptime() - read_at) : 0;
   races_.begin(claiming->claim.client_id, claiming->claim.nonce, claiming->seen);
   clear_the_way(claiming, old, claiming->seen);
 }
@@ -290,7 +291,8 @@ void SessionStore::look_at_client(const ClaimPtr& claiming, std::uint64_t read_a
 // By the leader's clock.
 bool SessionStore::came_before(const KeyedIndex::Entry& entry, std::uint64_t uptime) const {
   const std::uint64_t came_by = record_of(&entry).came_by;
-  return came_by != 0 && came_by <= table_.log->clock().at(uptime);
+  const LeadersClock& clock = table_.log->clock();
+  return came_by != 0 && clock.is_known() && came_by <= clock.at(uptime);
 }
 
 // The log may be ahead of this node's definitions, and a session without its queues would be ended.
