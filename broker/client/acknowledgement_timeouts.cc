@@ -1,6 +1,7 @@
 #include "broker/client/acknowledgement_timeouts.h"
 
 #include <algorithm>
+#include <set>
 
 #include "broker/base/log/log.h"
 #include "broker/config/live_settings.h"
@@ -107,12 +108,12 @@ void AcknowledgementTimeouts::close_channel(const AckAllowance& allowance) {
 // The client is told that the consumers are cancelled; what they have goes back to the queues.
 void AcknowledgementTimeouts::cancel(const std::vector<ConsumerNumber>& overdue) {
   UnackedRuns taken;
-  Outstanding held = Outstanding::kReturned;
+  std::set<ConsumerNumber> in_transaction;
   unacked_.visit(0, [&](DeliveryTag tag, const Unacked& unacked) {
     const Consumer* consumer = consumers_.find(unacked.consumer);
     if (!consumer || !consumer->overdue) return;
     if (unacked.in_transaction) {
-      held = Outstanding::kKept;
+      in_transaction.insert(unacked.consumer);
     } else {
       taken.add(unacked_.take_overdue(tag));
     }
@@ -126,6 +127,7 @@ void AcknowledgementTimeouts::cancel(const std::vector<ConsumerNumber>& overdue)
                  client_.channel(), client_.connection().identity().title(), consumer.tag,
                  consumer.allowance.milliseconds);
     output_.send_cancel(consumer);
+    const auto held = in_transaction.contains(number) ? Outstanding::kKept : Outstanding::kReturned;
     client_.shard().routes().tell(consumer.queue, CancelCall{consumer.key, held});
   }
   for (ConsumerNumber number : overdue) consumers_.remove(number);

@@ -54,15 +54,16 @@ bool LaneSet::is_at_horizon() {
   return lane && lane->is_at_horizon();
 }
 
-// A quorum queue delivers messages again in the order of their return. One that no client has seen
-// carries no flag, so it has to stay in front of later messages. It stays behind the earlier
-// messages of its consumer, which may come back after it.
-void LaneSet::make_ready(MessageLane& lane, QueuePosition place, MessageLane::Entry& entry) {
-  if (!returns_first_) return lane.give_back(place, entry, place);
-  if (entry.redelivered()) return lane.give_back(place, entry, ++returns_);
+// A quorum queue delivers messages again in the order of their return. A delivery that has not
+// reached its client stays behind those that have, although it may come back first. A message
+// without a flag also has to stay in front of later messages.
+void LaneSet::make_ready(MessageLane& lane, QueuePosition place, MessageLane::Entry& entry,
+                         bool was_seen) {
   constexpr std::uint64_t kUnseenTurn = std::uint64_t{1} << 61;  // It precedes those of offers.
-  lane.give_back(place, entry,
-                 std::min(lane.first_turn_behind(place).value_or(kUnseenTurn), kUnseenTurn));
+  if (!returns_first_) return lane.give_back(place, entry, place);
+  const std::uint64_t turn = was_seen ? ++returns_ : kUnseenTurn;
+  const auto latest = entry.redelivered() ? std::nullopt : lane.first_turn_behind(place);
+  lane.give_back(place, entry, std::min(turn, latest.value_or(turn)));
 }
 
 void LaneSet::end_claims() {

@@ -82,8 +82,9 @@ class LaneSet {
   // The next message may not go to a client yet. QueueCore::horizon_moved() follows when it may.
   bool is_at_horizon();
 
-  // Makes an unacknowledged message ready again.
-  void make_ready(MessageLane& lane, QueuePosition place, MessageLane::Entry& entry);
+  // Makes an unacknowledged message ready again. `was_seen` is about its last delivery.
+  void make_ready(MessageLane& lane, QueuePosition place, MessageLane::Entry& entry,
+                  bool was_seen = true);
   // See MessageLane::claimed().
   void end_claims();
   // Drops every ready or parked message, and returns their number.

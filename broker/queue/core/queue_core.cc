@@ -525,16 +525,17 @@ bool QueueCore::survives_return(MessageLane& lane, QueuePosition place, Entry& e
   return !too_often;
 }
 
-void QueueCore::make_ready(MessageLane& lane, QueuePosition place, Entry& entry) {
+void QueueCore::make_ready(MessageLane& lane, QueuePosition place, Entry& entry, bool was_seen) {
   MessageSorter* const sorter = choice_.sorter();
   if (!sorter || !entry.redelivered() || !sorter->takes_back(lane, place, entry))
-    lanes_.make_ready(lane, place, entry);
+    lanes_.make_ready(lane, place, entry, was_seen);
 }
 
 void QueueCore::give_back(MessageLane& lane, QueuePosition place, Entry& entry, Return how) {
   if (!survives_return(lane, place, entry, how)) return;
   const std::uint64_t delay = delay_of(entry, how);
-  if (delay == 0) return make_ready(lane, place, entry);
+  const bool was_seen = how != Return::kUnseen && how != Return::kOvertaken;
+  if (delay == 0) return make_ready(lane, place, entry, was_seen);
   set_delayed(entry);
   retries_.add(lanes_.position(lane, place), delay);
 }

@@ -300,7 +300,7 @@ class QueueCore final : private LaneOwner {
   bool consumers_await_disk();
   std::uint64_t beyond_credit(std::uint64_t count) const;
   bool drop_paged();
-  void make_ready(MessageLane& lane, QueuePosition place, Entry& entry);
+  void make_ready(MessageLane& lane, QueuePosition place, Entry& entry, bool was_seen = true);
   void shorten();
   void shorten_after_return();
   void drop_what_may_not_stay();

@@ -93,8 +93,9 @@ ProxyConsumer ProxyConsumers::begin_cancel(const ConsumerKey& key, Outstanding h
   if (!number) return 0;
   Consumer& consumer = consumers_.at(number.mapped());
   consumer.is_known = false;
-  const bool keeps = held == Outstanding::kKept && !consumer.reading;
-  if (!keeps && !consumer.is_owed_all()) remove(number.mapped());
+  consumer.keeps_rest =
+      held == Outstanding::kKept && !consumer.reading && !consumer.options.gate->limit->active();
+  if (!consumer.is_owed_all()) remove(number.mapped());
   return number.mapped();
 }
 

@@ -67,9 +67,10 @@ class ProxyConsumers {
   struct Consumer {
     ConsumerKey key;
     ConsumerOptions options;
-    bool is_known = false;                 // A leader has accepted it.
-    bool has_begun = false;                // Its channel has sent consume-ok.
-    std::deque<DeliveryNotice> waiting;    // Deliveries that wait until the consumer has room.
+    bool is_known = false;               // A leader has accepted it.
+    bool has_begun = false;              // Its channel has sent consume-ok.
+    bool keeps_rest = false;             // It is cancelled, and its channel still takes deliveries.
+    std::deque<DeliveryNotice> waiting;  // Deliveries that wait until the consumer has room.
     std::optional<StreamReading> reading;  // Streams only: where the consumer continues.
     std::uint64_t unsettled = 0;           // Streams only.
     LinkCredit link{};                     // Its count includes the waiting deliveries.
@@ -79,8 +80,9 @@ class ProxyConsumers {
     bool has_room() const {
       return !reading || options.prefetch == 0 || unsettled < options.prefetch;
     }
-    // The queue has already removed every message that it has delivered to this consumer.
-    bool is_owed_all() const { return options.no_ack && has_begun; }
+    // The queue has already removed every message that it has delivered to this consumer, or
+    // gives the later ones to its successor.
+    bool is_owed_all() const { return (options.no_ack || keeps_rest) && has_begun; }
     // Returns false if the consumer has already had this message.
     bool takes(QueuePosition position);
   };

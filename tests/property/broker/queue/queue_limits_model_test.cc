@@ -118,7 +118,7 @@ class Model {
     } else {
       at->ready = at->is_back = true;
       at->place = quorum() ? ++returns_ : static_cast<std::uint64_t>(number);
-      if (quorum() && !at->redelivered) at->place = UINT64_MAX;
+      if (quorum() && how == Return::kUnseen) at->place = UINT64_MAX;
       for (const ModelMessage& later : messages) {
         const bool waits = later.ready && later.is_back && later.level == at->level;
         if (waits && !at->redelivered && later.number > number) {
