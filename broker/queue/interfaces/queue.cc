@@ -17,8 +17,9 @@ Queue::Queue(QueueHost& host, QueueJournal& journal, QueueId id,
 bool Queue::admits(const ConsumerOptions& consumer) {
   ConsumerGate& gate = *consumer.gate;
   if (!gate.window->open()) return false;
-  limited_ = !consumer.no_ack && gate.limit->active();
-  return !limited_ || gate.limit->take();
+  const bool has_limit = !consumer.no_ack && gate.limit->active();
+  limited_ = has_limit && gate.limit->take();
+  return limited_ || !has_limit;
 }
 
 std::uint64_t Queue::room_of(const ConsumerOptions& consumer) const {

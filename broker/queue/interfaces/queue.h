@@ -163,7 +163,7 @@ class Queue {
   // Takes consumer, position and messages of the mail; the rest is filled in.
   void send(DeliverMail&& mail, const ConsumerOptions& consumer) {
     mail.queue = id_;
-    mail.limited = limited_ && !consumer.no_ack;
+    mail.limited = std::exchange(limited_, false);
     counters_.deliveries.delivered(consumer.no_ack, mail.redelivered, mail.messages.size());
     host_.deliver(std::move(mail), consumer);
   }
