@@ -151,18 +151,23 @@ bool MqttDeliveries::is_stored(DeliveryTag tag) {
   return false;
 }
 
-// In every release, a queue answers a removal when all its earlier records are on disk.
+void MqttDeliveries::take_stored(DeliveryTag last, const QueueAnswer& answer) {
+  constexpr std::chrono::seconds kAskAgain{1};
+  if (answer.status == QueueStatus::kNotStored)
+    return session_.scope().shard().run_after(kAskAgain,
+                                              session_.later<>([this] { await_storage(); }));
+  if (answer.status != QueueStatus::kOk) {
+    return session_.connection().disconnect(mqtt::Reason::kImplementationSpecificError,
+                                            "the session's queue was deleted or is unreachable");
+  }
+  awaits_storage_ = false;
+  stored_tag_ = std::max(stored_tag_, last);
+  send_waiting();
+}
+
 void MqttDeliveries::await_storage() {
-  const auto stored = session_.later<QueueAnswer>([this,
-                                                   tag = last_tag_](const QueueAnswer& answer) {
-    if (answer.status != QueueStatus::kOk) {
-      return session_.connection().disconnect(mqtt::Reason::kImplementationSpecificError,
-                                              "the session's queue was deleted or is unreachable");
-    }
-    awaits_storage_ = false;
-    stored_tag_ = std::max(stored_tag_, tag);
-    send_waiting();
-  });
+  const auto stored =
+      session_.later<QueueAnswer>(std::bind_front(&MqttDeliveries::take_stored, this, last_tag_));
   const CatalogQueue* queue = find_own_queue();
   if (!queue) return stored({.status = QueueStatus::kGone});
   session_.scope().shard().routes().tell(queue->id, RemoveCall{}, {.then = stored});

@@ -68,6 +68,7 @@ class MqttDeliveries {
                      std::vector<mqtt::SubscriptionOptions>& subscriptions);
   bool is_stored(DeliveryTag tag);
   void await_storage();
+  void take_stored(DeliveryTag last, const QueueAnswer& answer);
   const CatalogQueue* find_own_queue();
   bool has_token(std::uint64_t token);
   bool is_in_use(mqtt::PacketId id);

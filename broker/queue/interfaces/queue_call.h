@@ -55,6 +55,8 @@ struct PauseCall {
 };
 // Takes those of these messages out that are ready, in memory or on disk; ascending positions of
 // one lane, as a browse has shown them. Nothing becomes of them. Not of a stream.
+// The answer waits for the disk. So a call without messages tells when the queue has stored all
+// that it has, or gets kNotStored.
 struct RemoveCall {
   QueueLevel level = 0;
   std::vector<ReadyMessage> messages;
@@ -114,6 +116,7 @@ enum class QueueStatus : std::uint8_t {
   kNotEmpty,      // delete if_empty
   kNoLeader,      // A replicated queue or another node has not answered in time.
   kTakenBack,     // The queue has given a message of a FlushCall to another client.
+  kNotStored,     // See RemoveCall.
 };
 
 // A replica of a queue, as its leader knows it.

@@ -50,6 +50,8 @@ class QueueJournal {
   virtual void tell_when(Durability durability, QueueId queue) = 0;
   // Like tell_when(), but calls `then` on the shard's thread. REQUIRES: not kNone.
   virtual void call_when(Durability durability, std::function<void(bool durable)> then) = 0;
+  // The log works again after a failure, and the changes that it has missed are not stored yet.
+  virtual bool has_gap() const { return false; }
   // The transaction that is being logged, or 0. A queue that has messages in the transaction joins
   // it, and StoredQueue::transaction_ended() is called later.
   TxId open_transaction() const { return open_part_; }

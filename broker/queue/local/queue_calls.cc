@@ -40,9 +40,10 @@ std::optional<QueueAnswer> QueueCalls::take(NodeNumber proxy, const QueueCall& c
   QueueAnswer answered = std::visit([this](const auto& each) { return answer(each); }, call);
   queue_.changed();
   if (std::holds_alternative<LetGoCall>(call)) serve();
-  const bool removes = about_messages ? is_removal(*about_messages, answered)
-                                      : std::holds_alternative<RemoveCall>(call);
-  if (removes && defers_removal(caller, answered)) return std::nullopt;
+  const auto* removal = std::get_if<RemoveCall>(&call);
+  const bool removes = about_messages ? is_removal(*about_messages, answered) : removal != nullptr;
+  if (removes && defers_removal(caller, answered, removal && removal->messages.empty()))
+    return std::nullopt;
   return answered;
 }
 
@@ -59,7 +60,7 @@ bool QueueCalls::is_removal(const MessageCall& call, const QueueAnswer& answer) 
 
 // A removal is answered once it is committed, or on disk. Otherwise a restart or the next leader
 // could bring its messages back.
-bool QueueCalls::defers_removal(QueueCaller& caller, QueueAnswer& answer) {
+bool QueueCalls::defers_removal(QueueCaller& caller, QueueAnswer& answer, bool tells_failure) {
   if (queue_.replication()) {
     if (!queue_.replication()->group().leads()) return false;
     queue_.replication()->answer_when_committed(std::move(caller), std::move(answer));
@@ -67,11 +68,13 @@ bool QueueCalls::defers_removal(QueueCaller& caller, QueueAnswer& answer) {
   }
   const Durability durability = queue_.host().config().durability_of(queue_.record().vhost);
   if (!queue_.logs() || durability == Durability::kNone) return false;
-  // The answer is the same if the write fails: a purge is what makes room on a full disk.
-  queue_.journal().call_when(
-      durability, [&host = queue_.host(), id = queue_.id(), caller, answer](bool /*durable*/) {
-        host.answer(caller, id, answer);
-      });
+  // A removal succeeds even if the write fails: a purge is what makes room on a full disk.
+  QueueJournal& journal = queue_.journal();
+  const auto then = [=, &journal, &host = queue_.host(), id = queue_.id()](bool durable) {
+    const bool fails = tells_failure && (!durable || journal.has_gap());
+    host.answer(caller, id, fails ? QueueAnswer{.status = QueueStatus::kNotStored} : answer);
+  };
+  journal.call_when(durability, then);
   return true;
 }
 

@@ -28,7 +28,8 @@ class QueueCalls {
   QueueAnswer answer(const SubscribeCall& call);
   // Returns true if `caller` will get `answer` once the queue's decisions so far are stored.
   // Otherwise there is nothing to wait for, and both arguments are unchanged.
-  bool defers_removal(QueueCaller& caller, QueueAnswer& answer);
+  // With `tells_failure`, a failed write makes the answer kNotStored.
+  bool defers_removal(QueueCaller& caller, QueueAnswer& answer, bool tells_failure = false);
 
   bool has_waiting() const { return !waiting_.empty(); }
   // Answers the calls that need not wait any longer.

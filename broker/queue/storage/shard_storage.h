@@ -58,6 +58,7 @@ class ShardStorage final : public QueueJournal, public LogSink, public SegmentSi
   // Publishers should wait (ShardConnections::wait_for_storage).
   bool begin_move(const std::shared_ptr<SegmentFile>& file) override;
   bool congested() const override;
+  bool has_gap() const override { return retirement_.doubtful.has_value(); }
   bool takes_evictions() const override { return !node_->are_segments_congested(); }
 
   // What streams have read lately.
