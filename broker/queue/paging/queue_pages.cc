@@ -308,15 +308,31 @@ void QueuePages::departed(const PositionRun& run) {
   }
 }
 
+namespace {
+
+// A former leader has taken back those of its uncommitted departures that it could.
+PositionRun missing_front_of(const PositionRun& run, MessageLane& lane) {
+  const PagedRange* paged = lane.paged_at_or_behind(run.first);
+  const QueuePosition end = paged ? std::min(paged->first, run.end()) : run.end();
+  PositionRun missing{run.first, 0};
+  while (missing.end() < end && !lane.has(missing.end())) ++missing.count;
+  return missing;
+}
+
+}  // namespace
+
 void QueuePages::left_group(const PositionRun& run) {
   const auto overlaps = [&run](const PositionRun& other) {
     return other.first < run.end() && run.first < other.end();
   };
   for (auto dropped = std::ranges::find_if(departing_, overlaps); dropped != departing_.end();
        dropped = std::ranges::find_if(departing_, overlaps)) {
-    const PositionRun whole = *dropped;
-    lane_.left(whole);
-    departed(whole);
+    const bool is_committed = run.first <= dropped->first && dropped->end() <= run.end();
+    const PositionRun gone = is_committed ? *dropped : missing_front_of(*dropped, lane_);
+    departing_.erase(dropped);
+    if (gone.count == 0) continue;
+    lane_.left(gone);
+    departed(gone);
   }
   if (chunks_.empty()) return lane_.left(run);
   for (QueuePosition at = run.first; at != run.end();) {
@@ -619,8 +635,11 @@ class QueuePages::Storing {
   }
   void add(const ResidentMessage& each, bool left_out) {
     const StoredMessage stored(*each.message);
-    builder_.add(each.position, each.message->persistent(), each.facts, stored.prefix(),
-                 stored.data(), left_out);
+    // The announcement leaves with the log's old files, and an earlier checkpoint does not have it.
+    MessageFacts facts = each.facts;
+    facts.redelivered = facts.redelivered || pages_.lane_.find(each.position)->is_announced();
+    builder_.add(each.position, each.message->persistent(), facts, stored.prefix(), stored.data(),
+                 left_out);
     positions_.push_back(each.position);
   }
   void forget_between() {
