@@ -39,7 +39,9 @@ void MessageLane::start_over() {
   awaited_content_.reset();
   returned_ = {};
   if (parking_) restart_parking();
+  keep_places();  // Ranges that were dropped may be back.
   if (!parking_) next_fresh_ = messages_.begin();
+  if (is_paged()) next_fresh_ = std::min(next_fresh_, first_paged().first);
   fresh_ = paged_count_;
   ready_bytes_ = paged_bytes_;
   resident_bytes_ = unacked_bytes_ = leaving_ = leaving_bytes_ = tracked_ = 0;

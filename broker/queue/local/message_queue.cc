@@ -400,11 +400,11 @@ bool MessageQueue::is_idle() {
 
 void MessageQueue::stop_leading() {
   core_.lead(false);
+  for (auto& lane : lanes_.storages()) lane.storage->stop_leading();
   core_.start_over();
   cache_.wake();
   cache_.warm();
   holds_.forget_unstored(core_);
-  for (auto& lane : lanes_.storages()) lane.storage->stop_reading_up();
   core_.pause(false);  // This replica would not hear that the next leader was told to resume.
   if (lanes_.find_dead_letters()) lanes_.dead_letters().start_over();
   is_being_deleted_ = false;  // The next leader decides that for itself.

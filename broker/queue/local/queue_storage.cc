@@ -102,6 +102,9 @@ void QueueStorage::placed(QueuePosition position) {
 
 void QueueStorage::left(const PositionRun& run) {
   if (std::erase(removed_, run) != 0) return;
+  std::erase_if(removed_, [&run](const PositionRun& each) {
+    return run.first <= each.first && each.end() <= run.end();
+  });
   std::vector<ReadyMessage> paged;  // that another replica has let go
   for (QueuePosition at = run.first; at != run.end();) {
     const PagedRange* range = lane_.paged_at_or_behind(at);
@@ -292,6 +295,19 @@ void QueueStorage::limit_mark() {
   if (!logs() || marked_ <= lane_.end()) return;
   marked_ = lane_.end();
   journal_.mark(mark_, marked_);
+}
+
+// The other replicas still have these messages, and would deliver them under a later leader.
+void QueueStorage::begin_leading() {
+  limit_mark();
+  for (const PositionRun& run : removed_) say_settled(run);
+}
+
+void QueueStorage::stop_leading() {
+  stop_reading_up();
+  // The entries of the last term and of the next can be applied in one turn.
+  for (const PositionRun& run : std::exchange(lane_.departures(), {})) pages_.departing(run);
+  for (const PositionRun& run : pages_.take_back_departures()) removed_.push_back(run);
 }
 
 void QueueStorage::deleted() {

@@ -72,8 +72,12 @@ class QueueStorage final : public DiskTenant, private QueueDisk {
   void restore(RecoveredQueue& recovered);
   // After a restart, the messages before `end` are flagged as redelivered.
   void mark_delivered(QueuePosition end);
-  // For a new leader. After a loss of the log, the mark may cover positions of future messages.
+  // After a loss of the log, the mark may cover positions of future messages.
   void limit_mark();
+  // Logs the removals again that this replica made in an earlier term, and that were not committed.
+  void begin_leading();
+  // Takes back the uncommitted removals that it can. MessageLane::start_over() has to follow.
+  void stop_leading();
   void deleted();
 
   // Of messages that were to be removed from the lane: those that are on disk alone. Says how many.
@@ -150,7 +154,7 @@ class QueueStorage final : public DiskTenant, private QueueDisk {
   QueuePages pages_;
   ShortFifo<Label> labels_;
   std::vector<OpenTransaction> open_transactions_;
-  std::vector<PositionRun> removed_;  // that were paged out, and that the group has yet to settle
+  std::vector<PositionRun> removed_;  // These are gone here, and the group has yet to settle them.
   std::vector<TxId> move_waits_for_;  // transactions in which messages had left when it began
   DeliverySlot mark_;
   QueuePosition marked_ = 0;

@@ -27,24 +27,12 @@ void raise_counts(std::vector<CountedRange>& known, const CountedRange& raised) 
   known.insert(known.erase(first, end), parts.begin(), parts.end());
 }
 
-std::vector<PositionRange> united(std::vector<PositionRange> ranges) {
-  std::ranges::sort(ranges, {}, &PositionRange::first);
-  std::vector<PositionRange> all;
-  for (const PositionRange& range : ranges) {
-    if (!all.empty() && range.first <= all.back().last + 1) {
-      all.back().last = std::max(all.back().last, range.last);
-    } else {
-      all.push_back(range);
-    }
-  }
-  return all;
-}
-
 }  // namespace
 
 void QueuePages::release_all() {
   for (Page& page : chunks_) page.chunk.release();
   chunks_.clear();
+  departing_.clear();
   hollow_end_ = 0;
 }
 
@@ -288,176 +276,6 @@ void QueuePages::give_up(Page& page) {
   lane_.give_up_first_paged();  // heard of by departed()
 }
 
-// ---- leaving ----
-
-void QueuePages::departed(const PositionRun& run) {
-  std::erase(departing_, run);
-  for (auto at = at_or_behind(run.first); at != chunks_.end() && at->positions.first < run.end();) {
-    QueuePosition first = std::max(run.first, at->positions.first);
-    QueuePosition end = std::min(run.end(), at->positions.last + 1);
-    std::uint64_t left = 0;
-    if (at->paged_from && run.first <= *at->paged_from && run.end() > at->positions.last) {
-      // as a whole: it was dropped
-      left = at->paged_count;
-      end = *at->paged_from;
-      at->paged_from.reset();
-      at->paged_count = 0;
-    }
-    if (first < end) left += end - first;
-    at = shrink(at, left);
-  }
-}
-
-namespace {
-
-// A former leader has taken back those of its uncommitted departures that it could.
-PositionRun missing_front_of(const PositionRun& run, MessageLane& lane) {
-  const PagedRange* paged = lane.paged_at_or_behind(run.first);
-  const QueuePosition end = paged ? std::min(paged->first, run.end()) : run.end();
-  PositionRun missing{run.first, 0};
-  while (missing.end() < end && !lane.has(missing.end())) ++missing.count;
-  return missing;
-}
-
-}  // namespace
-
-void QueuePages::left_group(const PositionRun& run) {
-  const auto overlaps = [&run](const PositionRun& other) {
-    return other.first < run.end() && run.first < other.end();
-  };
-  for (auto dropped = std::ranges::find_if(departing_, overlaps); dropped != departing_.end();
-       dropped = std::ranges::find_if(departing_, overlaps)) {
-    const bool is_committed = run.first <= dropped->first && dropped->end() <= run.end();
-    const PositionRun gone = is_committed ? *dropped : missing_front_of(*dropped, lane_);
-    departing_.erase(dropped);
-    if (gone.count == 0) continue;
-    lane_.left(gone);
-    departed(gone);
-  }
-  if (chunks_.empty()) return lane_.left(run);
-  for (QueuePosition at = run.first; at != run.end();) {
-    PositionRun present{at, 0};
-    for (; at != run.end() && lane_.has(at); ++at) ++present.count;
-    if (present.count == 0) {
-      ++at;
-      continue;
-    }
-    lane_.left(present);
-    departed(present);
-  }
-}
-
-namespace {
-
-// `gone` ascends.
-std::vector<PositionRange> without(const std::vector<PositionRange>& ranges,
-                                   const std::vector<QueuePosition>& gone) {
-  std::vector<PositionRange> left;
-  auto next = gone.begin();
-  for (PositionRange range : ranges) {
-    next = std::lower_bound(next, gone.end(), range.first);
-    for (; next != gone.end() && *next <= range.last; ++next) {
-      if (range.first < *next) left.push_back({range.first, *next - 1});
-      range.first = *next + 1;
-    }
-    if (range.first <= range.last) left.push_back(range);
-  }
-  return left;
-}
-
-bool is_in_runs(const std::vector<PositionRun>& runs, QueuePosition position) {
-  return std::ranges::any_of(runs, [position](const PositionRun& run) {
-    return run.first <= position && position < run.end();
-  });
-}
-
-void add_to(std::vector<PositionRun>& runs, QueuePosition position) {
-  if (!runs.empty() && runs.back().end() == position) {
-    ++runs.back().count;
-  } else {
-    runs.push_back({position, 1});
-  }
-}
-
-}  // namespace
-
-bool QueuePages::is_paged_out(const Page& page, QueuePosition position) const {
-  return page.paged_from && position >= *page.paged_from && is_in(page.lives, position);
-}
-
-bool QueuePages::is_paged_out(QueuePosition position) {
-  const Page* page = page_with(position);
-  return page && (is_paged_out(*page, position) || lane_.is_shelved(position));
-}
-
-std::vector<PositionRun> QueuePages::remove(const std::vector<ReadyMessage>& messages) {
-  std::vector<PositionRun> removed;
-  bool next_may_differ = false;
-  for (auto each = messages.begin(); each != messages.end();) {
-    const auto at = at_or_behind(each->position);
-    if (at == chunks_.end()) break;
-    std::vector<QueuePosition> gone;
-    std::uint64_t paged = 0;
-    for (; each != messages.end() && each->position <= at->positions.last; ++each) {
-      if (is_in_runs(departing_, each->position)) continue;  // The lane has dropped it already.
-      if (is_paged_out(*at, each->position)) {
-        next_may_differ = lane_.remove_paged(*each) || next_may_differ;
-        if (each->body_bytes == 0) note_estimate(*at);
-        add_to(removed, each->position);
-        ++paged;
-      } else if (each->position < at->positions.first || lane_.has(each->position)) {
-        continue;
-      }
-      gone.push_back(each->position);
-    }
-    if (gone.empty()) continue;
-    if (at->lives.empty()) at->lives = {at->positions};
-    at->lives = without(at->lives, gone);
-    std::erase_if(at->counts, [&gone](const CountedRange& range) {
-      const auto [first, last] = range.positions;
-      if (first < gone.front() || last > gone.back()) return false;
-      const auto covered =
-          std::ranges::upper_bound(gone, last) - std::ranges::lower_bound(gone, first);
-      return std::cmp_equal(covered, last - first + 1);
-    });
-    at->paged_count -= paged;
-    if (at->paged_count == 0) at->paged_from.reset();
-    shrink(at, paged);
-  }
-  if (next_may_differ) lane_.paged_changed();
-  return removed;
-}
-
-void QueuePages::returned(const PositionRun& run, DeliveryCounts counts) {
-  for (auto at = at_or_behind(run.first); at != chunks_.end() && at->positions.first < run.end();
-       ++at) {
-    if (!at->paged_from && !has_shelved(*at)) continue;
-    const PositionRange part{std::max(run.first, at->positions.first),
-                             std::min(run.end() - 1, at->positions.last)};
-    raise_counts(at->counts, {part, counts});
-  }
-}
-
-// Fewer messages live in a chunk; without any it goes. Returns the next one.
-QueuePages::Chunks::Iterator QueuePages::shrink(Chunks::Iterator at, std::uint64_t messages) {
-  at->live -= std::min(messages, at->live);
-  if (at->live == 0) {
-    leave_behind(at->chunk.place().file);
-    leave_behind(at->chunk.old_file());
-    at->chunk.release();
-    return chunks_.erase(at);
-  }
-  at->chunk.shrink(at->live, at->count);
-  return std::next(at);
-}
-
-// While the file is there a restart would find the chunk in it.
-void QueuePages::leave_behind(const QueueChunk::File& file) {
-  if (!file || file->stream() != SegmentStream::kDurable) return;
-  if (!left_behind_.empty() && left_behind_.back().lock() == file) return;
-  left_behind_.push_back(file);
-}
-
 // ---- answers ----
 
 void QueuePages::written(ChunkNumber number, StorageResult<ChunkRef> place) {
@@ -514,222 +332,7 @@ void QueuePages::retry() {
   }
 }
 
-// ---- to another file ----
-
-void QueuePages::leave(const std::shared_ptr<SegmentFile>& file) {
-  for (Page& page : chunks_) {
-    if (page.chunk.leave(file)) disk_.read(page.number, page.chunk.place());
-  }
-}
-
-std::shared_ptr<SegmentFile> QueuePages::file_to_leave(QueuePosition position) {
-  const Page* page = page_with(position);
-  return page && !page->chunk.is_moving() ? page->chunk.place().file : nullptr;
-}
-
-void QueuePages::leave(QueuePosition position) {
-  assert(file_to_leave(position));
-  Page& page = *page_with(position);
-  if (page.chunk.leave(page.chunk.place().file)) disk_.read(page.number, page.chunk.place());
-}
-
-bool QueuePages::is_leaving(const std::shared_ptr<SegmentFile>& file) const {
-  return std::any_of(chunks_.begin(), chunks_.end(),
-                     [&file](const Page& page) { return page.chunk.is_leaving(file); });
-}
-
-void QueuePages::left(const std::shared_ptr<SegmentFile>& file) {
-  for (Page& page : chunks_) {
-    if (page.chunk.left(file)) leave_behind(file);
-  }
-}
-
-bool QueuePages::lives(const Page& page, const ChunkEntry& entry) {
-  if (page.paged_from && entry.position >= *page.paged_from) return is_wanted(page, entry);
-  return lane_.has_stored(entry.position) || lane_.is_shelved(entry.position) ||
-         is_in_runs(departing_, entry.position);
-}
-
-void QueuePages::write_copy(Page& page, const Chunk& chunk) {
-  const QueueChunk::Bytes copy = page.chunk.copy(chunk, [&](ChunkEntry& entry) {
-    entry.facts = facts_of(page, entry);
-    const bool is_alive = lives(page, entry);
-    if (keeps_transient_) entry.left_out = false;
-    return is_alive;
-  });
-  if (!copy) return void(page.has_transient = false);
-  page.copied = copy->header().count;
-  page.copy_has_transient = copy->header().left_out != 0;
-  disk_.write(page.number, copy);
-}
-
-bool QueuePages::has_unkept_messages() {
-  const auto is_due = [](const Page& page) {
-    const ChunkRef& place = page.chunk.place();
-    return page.has_transient || page.chunk.is_moving() || (place && place.file->given_up());
-  };
-  keeps_transient_ = keeps_transient_ && std::any_of(chunks_.begin(), chunks_.end(), is_due);
-  return keeps_transient_;
-}
-
-std::shared_ptr<SegmentFile> QueuePages::file_to_rewrite() const {
-  std::shared_ptr<SegmentFile> file;
-  for (const Page& page : chunks_) {
-    if (page.chunk.is_moving()) return nullptr;
-    if (!file && page.has_transient) file = page.chunk.place().file;
-  }
-  return file;
-}
-
-void QueuePages::rewrite(const std::shared_ptr<SegmentFile>& file) {
-  for (Page& page : chunks_) {
-    if (page.has_transient && page.chunk.leave(file)) disk_.read(page.number, page.chunk.place());
-  }
-}
-
-// ---- copies of what is in memory ----
-
-// Fills chunks with what no chunk has, never across one that there is.
-class QueuePages::Storing {
- public:
-  explicit Storing(QueuePages& pages) : pages_(pages), departing_(pages.departing_) {
-    std::sort(departing_.begin(), departing_.end(),
-              [](const PositionRun& a, const PositionRun& b) { return a.first > b.first; });
-  }
-
-  void take(const ResidentMessage& each) {
-    const auto next = pages_.at_or_behind(each.position) - pages_.chunks_.begin();
-    const bool cut = passes_departing(each.position);
-    if (cut || next != next_ || !has_room_for(each)) finish();
-    next_ = pages_.at_or_behind(each.position) - pages_.chunks_.begin();
-    for (const ResidentMessage& one : between_) add(one, true);
-    forget_between();
-    add(each, false);
-  }
-
-  // Is not to be stored, but goes along when it stands between others: a chunk is paged out as a
-  // whole.
-  void pass(const ResidentMessage& each) {
-    if (builder_.empty()) return;
-    if (!has_room_for(each)) return finish();
-    bytes_between_ += bytes_of(each);
-    between_.push_back(each);
-  }
-
-  void finish() {
-    forget_between();
-    if (builder_.empty()) return;
-    pages_.add(builder_.finish(pages_.id_, SegmentStream::kDurable));
-    for (QueuePosition position : positions_) pages_.lane_.mark_stored(position);
-    positions_.clear();
-  }
-
- private:
-  static std::size_t bytes_of(const ResidentMessage& each) {
-    const StoredMessage stored(*each.message);
-    return stored.prefix().size() + stored.data().size();
-  }
-  bool has_room_for(const ResidentMessage& each) const {
-    return builder_.empty() || (builder_.has_room_for(bytes_between_ + bytes_of(each)) &&
-                                builder_.count() + between_.size() < kChunkTargetMessages);
-  }
-  void add(const ResidentMessage& each, bool left_out) {
-    const StoredMessage stored(*each.message);
-    // The announcement leaves with the log's old files, and an earlier checkpoint does not have it.
-    MessageFacts facts = each.facts;
-    facts.redelivered = facts.redelivered || pages_.lane_.find(each.position)->is_announced();
-    builder_.add(each.position, each.message->persistent(), facts, stored.prefix(), stored.data(),
-                 left_out);
-    positions_.push_back(each.position);
-  }
-  void forget_between() {
-    between_.clear();
-    bytes_between_ = 0;
-  }
-  // A hole in a chunk says that its message has left. This one may come back.
-  bool passes_departing(QueuePosition position) {
-    const std::size_t before = departing_.size();
-    while (!departing_.empty() && departing_.back().first < position) departing_.pop_back();
-    return departing_.size() != before;
-  }
-
-  QueuePages& pages_;
-  std::vector<PositionRun> departing_;  // still ahead, the first one last
-  ChunkBuilder builder_;
-  std::ptrdiff_t next_ = 0;  // index of the chunk behind what is in the builder
-  std::vector<QueuePosition> positions_;
-  std::vector<ResidentMessage> between_;
-  std::size_t bytes_between_ = 0;
-};
-
-void QueuePages::store(QueuePosition end) {
-  Storing storing(*this);
-  lane_.visit(0, [&](const ResidentMessage& each) {
-    if (each.position >= std::min(end, keep_from_)) return false;
-    if (each.stored) return true;
-    each.tracked ? storing.take(each) : storing.pass(each);
-    return true;
-  });
-  storing.finish();
-}
-
-bool QueuePages::stores(QueuePosition end) {
-  for (const Page& page : chunks_) {
-    if (!page.chunk.place() && page.positions.first < end) return false;
-  }
-  bool all = true;
-  lane_.visit(0, [&](const ResidentMessage& each) {
-    if (each.position >= end) return false;
-    all = !each.tracked || each.stored;
-    return all;
-  });
-  return all;
-}
-
-std::vector<PositionRange> QueuePages::live_positions() {
-  std::vector<PositionRange> ranges = positions();
-  if (departing_.empty()) return ranges;
-  for (const PositionRun& run : departing_) ranges.push_back({run.first, run.end() - 1});
-  return united(std::move(ranges));  // What was dropped while it was paged out is among both.
-}
-
-// Those that are in the queue.
-std::vector<PositionRange> QueuePages::positions() {
-  std::vector<PositionRange> ranges;
-  auto add = [&ranges](PositionRange range) {
-    if (!ranges.empty() && ranges.back().last + 1 == range.first) {
-      ranges.back().last = range.last;
-    } else {
-      ranges.push_back(range);
-    }
-  };
-  auto add_paged = [&add](const Page& page) {
-    if (page.lives.empty()) return add({*page.paged_from, page.positions.last});
-    for (const PositionRange& range : page.lives) {
-      if (range.last >= *page.paged_from)
-        add({std::max(range.first, *page.paged_from), range.last});
-    }
-  };
-  auto paged = chunks_.begin();
-  auto add_paged_before = [&](QueuePosition position) {
-    for (; paged != chunks_.end(); ++paged) {
-      if (!paged->paged_from) continue;
-      if (*paged->paged_from >= position) return;
-      add_paged(*paged);
-    }
-  };
-  lane_.visit(0, [&](const ResidentMessage& each) {
-    if (!each.tracked && !each.stored) return true;
-    add_paged_before(each.position);
-    add({each.position, each.position});
-    return true;
-  });
-  add_paged_before(UINT64_MAX);
-  if (!lane_.parking()) return ranges;
-  lane_.parking()->shelves.positions().for_each_run(add);
-  lane_.parking()->leaving.positions().for_each_run(add);
-  return united(std::move(ranges));
-}
+// ---- what others are told ----
 
 std::optional<ChunkView> QueuePages::view(const PagedRange& range) {
   assert(at_or_behind(range.first) != chunks_.end());
@@ -785,10 +388,21 @@ std::vector<CountedRange> QueuePages::counts() {
   return all;
 }
 
+// ---- what others have found ----
+
+void QueuePages::returned(const PositionRun& run, DeliveryCounts counts) {
+  for (auto at = at_or_behind(run.first); at != chunks_.end() && at->positions.first < run.end();
+       ++at) {
+    if (!at->paged_from && !has_shelved(*at)) continue;
+    const PositionRange part{std::max(run.first, at->positions.first),
+                             std::min(run.end() - 1, at->positions.last)};
+    raise_counts(at->counts, {part, counts});
+  }
+}
+
 void QueuePages::restore(RecoveredChunk chunk, QueuePosition delivered) {
   assert(at_or_behind(chunk.positions.first) == chunks_.end());
   delivered_ = delivered;
-  const std::uint64_t bytes = std::uint64_t{chunk.place.length} * chunk.count / chunk.written;
   Page page{ChunkNumber{++last_number_}, QueueChunk(std::move(chunk.place)), chunk.positions,
             chunk.written, chunk.count};
   page.paged_count = chunk.count;
@@ -796,8 +410,7 @@ void QueuePages::restore(RecoveredChunk chunk, QueuePosition delivered) {
   page.counts = std::move(chunk.counts);
   page.paged_from = page.positions.first;
   page.restored = true;
-  lane_.restore_paged({page.positions.first, page.positions.last, chunk.count, bytes, chunk.count});
-  note_estimate(page);
+  restore_paged(page, page.chunk.place().length);
   chunks_.push_back(std::move(page));
   shrink(std::prev(chunks_.end()), 0);
 }

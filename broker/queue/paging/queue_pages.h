@@ -114,6 +114,10 @@ class QueuePages {
   // The queue's group has committed that these messages have left, which is told to the lane, too.
   // Some may have left before. REQUIRES: the lane has none of them paged out.
   void left_group(const PositionRun& run);
+  // A leader has stepped down before its group committed the departures. Gives the lane back the
+  // paged ranges that it has dropped, and returns the messages that are gone for good.
+  // MessageLane::start_over() has to follow.
+  std::vector<PositionRun> take_back_departures();
 
   // Answers of the disk. kCorrupt of a read gives the messages up, any other error is for retry().
   void written(ChunkNumber number, StorageResult<ChunkRef> place);
@@ -229,6 +233,8 @@ class QueuePages {
   Chunks::Iterator shrink(Chunks::Iterator at, std::uint64_t messages);
   void leave_behind(const QueueChunk::File& file);
   bool is_paged_out(const Page& page, QueuePosition position) const;
+  Page* dropped_page(const PositionRun& departing);
+  void restore_paged(Page& page, std::uint64_t chunk_bytes);
   void note_estimate(Page& page);
   bool needs_measuring(const Page& page) const;
   void measure(Page& page, const StorageResult<QueueChunk::Bytes>& chunk);

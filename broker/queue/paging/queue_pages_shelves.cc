@@ -23,7 +23,11 @@ void QueuePages::limit_parked(std::uint64_t window, const MayWrite& may_write) {
 
 void QueuePages::shelve(const MayWrite& may_write) {
   if (lane_.parked_memory() == 0 || !lane_.departures().empty()) return;
-  const QueuePosition end = std::min(lane_.next_fresh(), keep_from_);
+  QueuePosition end = std::min(lane_.next_fresh(), keep_from_);
+  // A dropped range may come back, and no message behind a paged range can be parked.
+  for (const PositionRun& run : departing_) {
+    if (dropped_page(run)) end = std::min(end, run.first);
+  }
   Page* page = nullptr;
   for (auto at = lane_.next_resident(0); at < end; at = lane_.next_resident(at + 1)) {
     const MessageLane::Entry& entry = *lane_.find(at);

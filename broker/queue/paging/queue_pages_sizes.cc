@@ -1,6 +1,7 @@
 // Measures the bodies of chunks whose size the lane has only as an estimate.
 
 #include <algorithm>
+#include <cassert>
 
 #include "broker/model/message/stored_message.h"
 #include "broker/queue/core/length_limit.h"
@@ -16,6 +17,14 @@ void QueuePages::take_settings(const QueueSettings& settings) {
   for (Page& page : chunks_) {
     if (page.is_estimated) note_estimate(page);
   }
+}
+
+// Gives the lane the chunk's paged range, with its share of the chunk's bytes as an estimate.
+void QueuePages::restore_paged(Page& page, std::uint64_t chunk_bytes) {
+  assert(page.paged_from && page.count != 0);
+  lane_.restore_paged({*page.paged_from, page.positions.last, page.paged_count,
+                       chunk_bytes * page.paged_count / page.count, page.paged_count});
+  note_estimate(page);
 }
 
 void QueuePages::note_estimate(Page& page) {

@@ -87,7 +87,7 @@ void MessageReplica::lead() {
   copier_.note_lead();
   queue_.set_time();
   queue_.used();  // This replica does not know when the queue was last used at the former leader.
-  for (auto& lane : queue_.lanes().storages()) lane.storage->limit_mark();
+  for (auto& lane : queue_.lanes().storages()) lane.storage->begin_leading();
   horizon_.begin_leading();
   // Only the first leader of a queue knows that no message has just been delivered.
   if (!queue_.lanes().storages().empty()) queue_.core().choice().start_without_credit();
