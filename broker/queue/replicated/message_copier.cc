@@ -1,6 +1,8 @@
 #include "broker/queue/replicated/message_copier.h"
 
 #include <algorithm>
+#include <string>
+#include <utility>
 
 #include "broker/base/log/log.h"
 #include "broker/model/message/stored_message.h"
@@ -17,6 +19,12 @@ void add(OperationWriter& to, QueueLevel level, QueuePosition place, const Messa
          const Message& message) {
   const StoredMessage stored(message);
   to.add(PublishOperation{at_level(level, place), {}, facts, stored.prefix(), stored.data()});
+}
+
+void append(Payload& to, OperationWriter more) {
+  if (more.empty()) return;
+  to =
+      to ? std::make_shared<const std::string>(std::string(*to).append(*more.take())) : more.take();
 }
 
 }  // namespace
@@ -118,29 +126,65 @@ void MessageCopier::end_copy() {
             queue_.record().name, queue_.record().vhost, queue_.core().ready_count());
 }
 
+// A part of a copy while it is read.
+struct MessageCopier::Part {
+  CopyRequest request;
+  CopyThen then;
+  RaftTerm term = 0;
+  std::optional<MessagePlace> next;  // Is empty at the end of the queue.
+  Payload operations{};              // Is null or not empty.
+  int slices = 0;
+};
+
 void MessageCopier::read_copy(const CopyRequest& request, CopyThen then) {
+  const MessagePlace from{level_of(request.from), place_of(request.from)};
+  gather(
+      std::make_shared<Part>(Part{request, std::move(then), replica_.replica().raft_term(), from}));
+}
+
+void MessageCopier::gather(const std::shared_ptr<Part>& part) {
   const std::uint64_t usual =
       queue_.core().ready_bytes() / std::max<std::uint64_t>(queue_.core().ready_count(), 1);
   BrowseCall call;
   call.most = static_cast<std::uint32_t>(
       std::clamp<std::uint64_t>(kPartBytes / std::max<std::uint64_t>(usual, 1), 1, call.kMost));
-  call.from = MessagePlace{level_of(request.from), place_of(request.from)};
-  const auto read = [this, request, then = std::move(then)](const BrowseSlice& slice) {
-    if (slice.gone || awaits_repair(slice)) return;  // The replica asks again.
-    OperationWriter messages = operations_of(slice);
-    CopyPart part{.copy = request.copy, .messages = {}, .is_last = !slice.next};
-    if (slice.next) part.next = at_level(slice.next->level, slice.next->position);
-    PendingLetters* letters = queue_.lanes().pending_letters();
-    if (part.is_last && letters && !request.dead_letters_first) {
-      letters->lane().visit(0, [&messages](const ResidentMessage& each) {
-        add(messages, PendingLetters::kLevel, each.position, each.facts, *each.message);
-        return true;
-      });
-    }
-    if (!messages.empty()) part.messages = messages.take();
-    then(part);
-  };
-  read_slice(call, lifetime_.guard(read));
+  call.from = part->next;
+  read_slice(call,
+             lifetime_.guard([this, part](const BrowseSlice& slice) { add_slice(part, slice); }));
+}
+
+// A slice has at most one chunk, which may hold a single message if memory was short. Each part
+// costs a round trip and a sync, so small slices share one.
+void MessageCopier::add_slice(const std::shared_ptr<Part>& part, const BrowseSlice& slice) {
+  constexpr std::size_t kEnoughBytes = kChunkTargetBytes / 2;
+  constexpr int kMostSlices = 64;
+  if (slice.gone || awaits_repair(slice)) {
+    if (part->slices != 0) send(*part);  // Otherwise the replica asks again.
+    return;
+  }
+  append(part->operations, operations_of(slice));
+  part->next = slice.next;
+  const bool is_full = ++part->slices == kMostSlices ||
+                       (part->operations && part->operations->size() >= kEnoughBytes);
+  // In a later term, this replica may have discarded its own messages for a copy.
+  const bool is_same_term = part->term == replica_.replica().raft_term();
+  part->next && !is_full && is_same_term ? gather(part) : send(*part);
+}
+
+void MessageCopier::send(Part& part) {
+  CopyPart whole{.copy = part.request.copy, .messages = {}, .is_last = !part.next};
+  if (part.next) whole.next = at_level(part.next->level, part.next->position);
+  PendingLetters* letters = queue_.lanes().pending_letters();
+  if (whole.is_last && letters && !part.request.dead_letters_first) {
+    OperationWriter dead;
+    letters->lane().visit(0, [&dead](const ResidentMessage& each) {
+      add(dead, PendingLetters::kLevel, each.position, each.facts, *each.message);
+      return true;
+    });
+    append(part.operations, std::move(dead));
+  }
+  whole.messages = std::move(part.operations);
+  part.then(whole);
 }
 
 // The copy goes on without a chunk that no replica could supply.

@@ -2,6 +2,7 @@
 // Copies a message queue from its leader to a replica that is too far behind for the leader's Raft
 // log. Used on the queue's shard.
 
+#include <memory>
 #include <optional>
 #include <string_view>
 
@@ -31,6 +32,11 @@ class MessageCopier final : public CopiedQueue {
   void read_slice(const BrowseCall& call, BrowseThen then) override;
 
  private:
+  struct Part;
+
+  void gather(const std::shared_ptr<Part>& part);
+  void add_slice(const std::shared_ptr<Part>& part, const BrowseSlice& slice);
+  void send(Part& part);
   bool is_beginning_of(std::string_view snapshot);
   bool awaits_repair(const BrowseSlice& slice);
 
