@@ -134,6 +134,7 @@ void Node::kill() {
 }
 
 void Node::cut_power() {
+  has_lost_power = true;
   machine_.power_off();
   went_down();
 }

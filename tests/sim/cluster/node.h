@@ -119,6 +119,7 @@ class Node {
   unsigned shards = 1;      // of the next start
   bool is_claimed = false;  // by a step that stops it or changes its disk
   bool has_lost_data = false;
+  bool has_lost_power = false;
   bool has_damaged_files = false;
   Condition stalled;  // Its process or its disk stands still, so it cannot answer in time.
 

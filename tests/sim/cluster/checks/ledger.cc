@@ -132,8 +132,8 @@ void Ledger::check_timing(Queue& queue, MessageId id, Time asked_at) const {
 // a power loss, as a single node does.
 void Ledger::check_needless_flags(Queue& queue) const {
   constexpr std::uint64_t kConstant = 32, kPriorities = 3, kChangesOfLeader = 3;
-  if (queue.settings.type != QueueType::kQuorum || (queue.was_single && world_.has_restarted))
-    return;
+  if (queue.settings.type != QueueType::kQuorum) return;
+  if (queue.was_single && std::ranges::any_of(world_.nodes, &Node::has_lost_power)) return;
   const std::uint64_t changes = kChangesOfLeader * world_.disturbances;
   const std::uint64_t most =
       queue.consumer_credit + changes * kPriorities * (queue.consumer_credit + kConstant);
