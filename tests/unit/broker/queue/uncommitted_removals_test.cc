@@ -43,6 +43,7 @@ class UncommittedRemovals : public QueueNodes, public testing::WithParamInterfac
   void remove_while_cut_off(Remove remove) {
     held_raft_.emplace();
     remove();
+    run();
     set_reachable(1, false);
     held_raft_.reset();
     wait(60'000);
@@ -75,6 +76,15 @@ TEST_P(UncommittedRemovals, MessagesThatALengthLimitHasDroppedAreBack) {
 
 TEST_P(UncommittedRemovals, PurgedMessagesAreBack) {
   remove_while_cut_off([this] { node(1).queue->call(PurgeCall{}, {.then = [](const auto&) {}}); });
+  transfer_to(1);
+  EXPECT_EQ(take(), numbers_from(0));
+}
+
+TEST_P(UncommittedRemovals, DroppedMessagesAreBackInFrontOfThoseThatWereParkedSince) {
+  remove_while_cut_off([this] {
+    drop_all_but(60);
+    configure([](QueueSettings& settings) { settings.order.group_by = GroupBy{}; });
+  });
   transfer_to(1);
   EXPECT_EQ(take(), numbers_from(0));
 }
