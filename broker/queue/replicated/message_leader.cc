@@ -11,11 +11,16 @@
 namespace coney {
 
 void MessageLeader::begin_to_serve() {
-  queue_.core().lead_as_of(std::exchange(unserved_since_, UINT64_MAX));
+  queue_.core().lead_as_of(std::exchange(unserved_expiry_, UINT64_MAX));
+}
+
+void MessageLeader::note_committed(std::uint64_t expiry) {
+  if (replica_.leads() && !queue_.core().leads())
+    unserved_expiry_ = std::min(unserved_expiry_, expiry);
 }
 
 void MessageLeader::stop_leading() {
-  unserved_since_ = UINT64_MAX;
+  unserved_expiry_ = UINT64_MAX;
   consumers_.clear();
   got_.clear();
   browses_.clear();
@@ -28,8 +33,6 @@ MessageLeader::Judgement MessageLeader::judge(const PublishRequest& publish) {
   assert(replica_.leads());
   queue_.count_publish();
   MessageRef message = publish.message;
-  if (!queue_.core().leads())
-    unserved_since_ = std::min(unserved_since_, queue_.host().wall_time());
   if (queue_.relays() || queue_.core().has_ttl(*message)) queue_.set_time();
   if (queue_.core().refuses(message->body().size()) ||
       (publish.facts.is_transferred && queue_.core().would_drop_for(message->body().size()))) {

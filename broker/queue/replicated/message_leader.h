@@ -39,6 +39,9 @@ class MessageLeader final : public LeaderQueue {
 
   // The queue begins to deliver, now that it knows which messages the proxies hold.
   void begin_to_serve();
+  // A message with this expiry has been committed. If the leader may not deliver now, a consumer
+  // that has room gets the message later, even with a TTL of 0.
+  void note_committed(std::uint64_t expiry);
   void deliver(const ConsumerKey& key, const ConsumerOptions& consumer, QueuePosition position,
                const MessageFacts& facts, const MessageRef& message);
   // A client of `node` holds the message without a consumer.
@@ -74,9 +77,9 @@ class MessageLeader final : public LeaderQueue {
   UncommittedMessages& uncommitted_;
   LeaderConsumers& consumers_;
   UncommittedMessages::Entry judged_;  // The last publish, which has no position yet.
-  // The arrival time of the first message that came while the leader was still waiting for the
-  // other nodes' consumers.
-  std::uint64_t unserved_since_ = UINT64_MAX;
+  // The earliest expiry of the messages that were committed while the leader was waiting for its
+  // lease, or for the other nodes' consumers.
+  std::uint64_t unserved_expiry_ = UINT64_MAX;
   std::map<QueuePosition, NodeNumber> got_;  // Messages that are held without a consumer.
   Service latest_;  // The best evidence so far of who the single active consumer is.
   // The wall time at uptime 0, as the clock had it when this object was made.

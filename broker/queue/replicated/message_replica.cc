@@ -228,6 +228,7 @@ bool MessageReplica::keep(const PublishOperation& publish) {
     // Followers call is_duplicate() too, so that their filters are current when they become leader.
     queue_.core().place_and_remove(level, std::move(message), publish.facts);
   } else {
+    if (publish.facts.time != 0) leader_.note_committed(publish.facts.time);
     queue_.core().place(level, std::move(message), publish.facts);
     queue_.note_arrival(publish.position);
   }

@@ -673,6 +673,19 @@ TEST_F(QueueProxyTest, UnseenMessagesKeepTheirOrderHoweverTheyReturn) {
   EXPECT_EQ(delivered(2), (std::vector<std::string>{"a", "b", "c", "d"}));
 }
 
+TEST_F(QueueProxyTest, AMessageWithATtlOfZeroOutlastsALapseOfTheLease) {
+  configure([](QueueSettings& settings) { settings.message_ttl = 0; });
+  consume(1, 10);
+  held_raft_.emplace();
+  publish(1, "a");
+  run();
+  for (std::size_t n = 1; n <= kNodes; ++n) node(n).host.time += RaftOptions().election;
+  wire_ = *std::exchange(held_raft_, std::nullopt);
+  run();
+  wait(1000);
+  EXPECT_EQ(delivered(1), std::vector<std::string>{"a"});
+}
+
 class GetThatWaits : public QueueProxyTest {
  protected:
   // The get waits for the publishes in front of it, which the leader cannot commit yet.
