@@ -187,6 +187,7 @@ class MessageLane {
   bool is_stalled() { return ready_count() != 0 && !has_next(); }
   // Nothing at this position or behind it may go to a client yet; see delivery_horizon.h.
   void set_horizon(QueuePosition end) { horizon_ = end; }
+  QueuePosition horizon() const { return horizon_; }
   // REQUIRES: as peek().
   bool is_at_horizon() const { return peek() >= horizon_ && !parking_; }
   // The entry at a position; null when it is not in memory.

@@ -89,8 +89,15 @@ bool QueueBrowser::stop_at_paged(LaneCursor& at, const PagedRange& range) {
 // Both: false when the slice ends in this lane.
 bool QueueBrowser::look_forward(LaneCursor& at) {
   MessageLane& lane = *at.lane;
+  // A copy has every message whose removal is not committed. Such a range ends the slice.
+  QueueStorage* const storage = queue_.lanes().find_storage(at.level);
+  const std::optional<PagedRange> dropped = purpose_ == Purpose::kCopy && storage
+                                                ? storage->dropped_at_or_behind(at.position)
+                                                : std::nullopt;
   while (true) {
     const PagedRange* paged = lane.paged_at_or_behind(at.position);
+    if (dropped && at.position <= dropped->last && (!paged || dropped->first < paged->first))
+      paged = &*dropped;
     if (!paged || at.position < paged->first) {
       const QueuePosition end = paged ? paged->first : lane.end();
       const QueuePosition next = lane.next_known(at.position, end);

@@ -105,20 +105,7 @@ void QueueStorage::left(const PositionRun& run) {
   std::erase_if(removed_, [&run](const PositionRun& each) {
     return run.first <= each.first && each.end() <= run.end();
   });
-  std::vector<ReadyMessage> paged;  // that another replica has let go
-  for (QueuePosition at = run.first; at != run.end();) {
-    const PagedRange* range = lane_.paged_at_or_behind(at);
-    const QueuePosition next = range ? std::clamp(range->first, at, run.end()) : run.end();
-    if (next != at) {
-      pages_.left_group({at, next - at});
-      at = next;
-    } else {
-      for (const auto end = std::min(range->last + 1, run.end()); at != end; ++at) {
-        paged.push_back({at, 0, true});
-      }
-    }
-  }
-  if (!paged.empty()) pages_.remove(paged);
+  pages_.left_group(run);
 }
 
 void QueueStorage::keep_only(const std::vector<PositionRange>& live) {
@@ -242,7 +229,8 @@ bool QueueStorage::changed(std::size_t lanes, bool leads) {
     take_departures();
   }
   has_filled |= lane_.parking() && lane_.paged_count() != paged;
-  mark_delivered(lane_.ordered_end());
+  // Beyond the horizon, a leader has only dropped messages, which may come back.
+  mark_delivered(std::min(lane_.ordered_end(), lane_.horizon()));
   if (journal_.exceeds_window(lane_, lanes) && !journal_.congested()) {
     pages_.page_out(journal_.queue_window() / lanes / 4);
   }

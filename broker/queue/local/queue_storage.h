@@ -89,6 +89,9 @@ class QueueStorage final : public DiskTenant, private QueueDisk {
     if (lane_.parking()) lane_.unpin_all();
   }
   bool is_paged_out(QueuePosition position) { return pages_.is_paged_out(position); }
+  std::optional<PagedRange> dropped_at_or_behind(QueuePosition position) {
+    return pages_.dropped_at_or_behind(position);
+  }
   std::optional<ChunkView> view(const PagedRange& range) { return pages_.view(range); }
 
   ChunkView view_with(QueuePosition position) { return pages_.view_with(position); }

@@ -146,8 +146,12 @@ void QueuePages::note_holes(Page& page, QueuePosition from) {
 // A chunk of what stands from there on, up to the next one that there is.
 QueuePages::Page& QueuePages::write_rest(QueuePosition from, QueuePosition end) {
   const auto next = at_or_behind(from);
-  const QueuePosition limit =
+  QueuePosition limit =
       std::min({keep_from_, end, next == chunks_.end() ? UINT64_MAX : next->positions.first});
+  // A hole in a chunk says that its message has left for good.
+  for (const PositionRun& run : departing_) {
+    if (run.first > from) limit = std::min(limit, run.first);
+  }
   ChunkBuilder builder;
   lane_.visit(from, [&](const ResidentMessage& each) {
     if (each.position >= limit) return false;
@@ -273,6 +277,7 @@ void QueuePages::put_back(Page& page, const Chunk& chunk) {
 void QueuePages::give_up(Page& page) {
   disk_.lost(page.paged_count, *page.corrupt);
   page.corrupt.reset();
+  page.is_given_up = true;
   lane_.give_up_first_paged();  // heard of by departed()
 }
 

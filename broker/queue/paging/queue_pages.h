@@ -112,8 +112,11 @@ class QueuePages {
   // departed() is called for the same run.
   void departing(const PositionRun& run) { departing_.push_back(run); }
   // The queue's group has committed that these messages have left, which is told to the lane, too.
-  // Some may have left before. REQUIRES: the lane has none of them paged out.
+  // Some may have left before.
   void left_group(const PositionRun& run);
+  // The first paged range that ends at this position or behind it, and whose drop is not final.
+  // Its sizes are not known.
+  std::optional<PagedRange> dropped_at_or_behind(QueuePosition position);
   // A leader has stepped down before its group committed the departures. Gives the lane back the
   // paged ranges that it has dropped, and returns the messages that are gone for good.
   // MessageLane::start_over() has to follow.
@@ -144,7 +147,7 @@ class QueuePages {
   QueueSpace space(QueueId queue) const;
 
   // How messages that are paged out can be read without putting them back. nullopt: they are
-  // damaged. REQUIRES: a range of the lane.
+  // damaged. REQUIRES: a range of the lane, or of dropped_at_or_behind().
   std::optional<ChunkView> view(const PagedRange& range);
 
   // The same for the whole chunk of a hollow or shelved message.
@@ -196,6 +199,7 @@ class QueuePages {
     bool has_transient = false, copy_has_transient = false;
     bool has_hollow = false, is_to_fill = false;
     bool is_too_new = false;    // See QueueDisk::stopped_at().
+    bool is_given_up = false;   // Its paged range was dropped because it is damaged.
     bool is_estimated = false;  // The lane does not have the true size of the paged bodies.
     std::optional<StorageError> corrupt;
 
@@ -233,6 +237,8 @@ class QueuePages {
   Chunks::Iterator shrink(Chunks::Iterator at, std::uint64_t messages);
   void leave_behind(const QueueChunk::File& file);
   bool is_paged_out(const Page& page, QueuePosition position) const;
+  void end_departures(const PositionRun& committed);
+  void left_memory(const PositionRun& run);
   Page* dropped_page(const PositionRun& departing);
   void restore_paged(Page& page, std::uint64_t chunk_bytes);
   void note_estimate(Page& page);

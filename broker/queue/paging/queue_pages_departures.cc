@@ -1,6 +1,7 @@
 // Keeps track of the messages that have left their chunks, and of those that remain.
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "broker/queue/paging/queue_pages.h"
@@ -74,15 +75,42 @@ void QueuePages::departed(const PositionRun& run) {
 }
 
 void QueuePages::left_group(const PositionRun& run) {
-  const auto overlaps = [&run](const PositionRun& other) {
-    return other.first < run.end() && run.first < other.end();
-  };
-  for (auto dropped = std::ranges::find_if(departing_, overlaps); dropped != departing_.end();
-       dropped = std::ranges::find_if(departing_, overlaps)) {
-    const PositionRun whole = *dropped;
-    lane_.left(whole);
-    departed(whole);
+  if (!departing_.empty()) end_departures(run);
+  std::vector<ReadyMessage> paged;  // Another replica has let these go.
+  for (QueuePosition at = run.first; at != run.end();) {
+    const PagedRange* range = lane_.paged_at_or_behind(at);
+    const QueuePosition next = range ? std::clamp(range->first, at, run.end()) : run.end();
+    if (next != at) {
+      left_memory({at, next - at});
+      at = next;
+    } else {
+      for (const auto end = std::min(range->last + 1, run.end()); at != end; ++at)
+        paged.push_back({at, 0, true});
+    }
   }
+  if (!paged.empty()) remove(paged);
+}
+
+// A leader commits its own runs as they are. A follower's runs are messages that it has lost, and
+// the leader settles those in other pieces.
+void QueuePages::end_departures(const PositionRun& committed) {
+  const auto overlaps = [&committed](const PositionRun& run) {
+    return run.first < committed.end() && committed.first < run.end();
+  };
+  std::vector<PositionRun> ended;
+  if (std::ranges::find(departing_, committed) != departing_.end()) {
+    ended = {committed};
+  } else {
+    std::ranges::copy_if(departing_, std::back_inserter(ended), overlaps);
+  }
+  for (const PositionRun& run : ended) {
+    lane_.left(run);
+    departed(run);
+  }
+}
+
+// REQUIRES: the lane has none of these messages paged out.
+void QueuePages::left_memory(const PositionRun& run) {
   if (chunks_.empty()) return lane_.left(run);
   for (QueuePosition at = run.first; at != run.end();) {
     PositionRun present{at, 0};
@@ -111,6 +139,17 @@ QueuePages::Page* QueuePages::dropped_page(const PositionRun& departing) {
   return page && page->paged_from == departing.first ? page : nullptr;
 }
 
+std::optional<PagedRange> QueuePages::dropped_at_or_behind(QueuePosition position) {
+  std::optional<PagedRange> first;
+  for (const PositionRun& run : departing_) {
+    if (run.end() <= position || (first && first->first < run.first)) continue;
+    const Page* const page = dropped_page(run);
+    if (page && !page->is_given_up && page->positions.last >= position)
+      first = PagedRange{run.first, page->positions.last, page->paged_count};
+  }
+  return first;
+}
+
 std::vector<PositionRun> QueuePages::take_back_departures() {
   std::vector<PositionRun> gone;
   for (const PositionRun& run : std::exchange(departing_, {})) {
@@ -118,6 +157,7 @@ std::vector<PositionRun> QueuePages::take_back_departures() {
     if (Page* const page = dropped_page(run)) {
       restore_paged(*page,
                     page->bytes() ? page->bytes()->bytes().size() : page->chunk.place().length);
+      page->is_given_up = false;
       at = page->positions.last + 1;
     }
     for (; at < run.end(); ++at) {

@@ -9,17 +9,32 @@
 namespace coney::test {
 namespace {
 
-using CopyOfAQueue = QueueNodes;
+// Node 3 has missed a backlog, of which the leader has each message in a chunk of its own.
+class CopyOfAQueue : public QueueNodes {
+ protected:
+  static constexpr std::size_t kMessages = 1000;
+
+  CopyOfAQueue() {
+    node(1).journal.set_window(1);
+    lose(3);
+    for (std::size_t n = 0; n != kMessages; ++n) {
+      publish(1, body_of(n));
+      run();
+    }
+  }
+
+  static std::string body_of(std::size_t n) { return std::string(1000, 'x') + std::to_string(n); }
+
+  void expect_all_messages_at_the_copy() {
+    transfer_to(3);
+    for (std::size_t n = 0; n != kMessages; ++n) {
+      const auto got = ask(3, GetCall{.no_ack = true}).delivery;
+      ASSERT_TRUE(got && got->message->body() == body_of(n)) << n;
+    }
+  }
+};
 
 TEST_F(CopyOfAQueue, SmallChunksShareAPart) {
-  constexpr std::size_t kMessages = 1000;
-  const auto body_of = [](std::size_t n) { return std::string(1000, 'x') + std::to_string(n); };
-  node(1).journal.set_window(1);  // Each message gets a chunk of its own.
-  lose(3);
-  for (std::size_t n = 0; n != kMessages; ++n) {
-    publish(1, body_of(n));
-    run();
-  }
   std::size_t parts = 0;
   change_on_wire_ = [&parts](const OnItsWay& each) {
     parts += std::holds_alternative<CopyPart>(each.message) ? 1 : 0;
@@ -28,11 +43,27 @@ TEST_F(CopyOfAQueue, SmallChunksShareAPart) {
   wait(5000);
   EXPECT_GT(parts, 1U);
   EXPECT_LT(parts, kMessages / 20);
-  transfer_to(3);
-  for (std::size_t n = 0; n != kMessages; ++n) {
-    const auto got = ask(3, GetCall{.no_ack = true}).delivery;
-    ASSERT_TRUE(got && got->message->body() == body_of(n)) << n;
-  }
+  expect_all_messages_at_the_copy();
+}
+
+TEST_F(CopyOfAQueue, HasTheMessagesOfAPurgeThatIsNeverCommitted) {
+  node(2).is_up = false;
+  node(1).queue->call(PurgeCall{}, {.then = [](const auto&) {}});
+  run();
+  ASSERT_EQ(node(1).queue->report().gauges.messages_ready, 0U);
+  change_on_wire_ = [this](const OnItsWay& each) {
+    const auto* part = std::get_if<CopyPart>(&each.message);
+    if (part && part->is_last) held_raft_.emplace();
+  };
+  bring_back(3);
+  for (int tries = 0; tries != 500 && !held_raft_; ++tries) wait(10);
+  ASSERT_TRUE(held_raft_);
+  lose(1);
+  held_raft_.reset();
+  bring_back(2);
+  set_reachable(1, false);
+  wait(5000);
+  expect_all_messages_at_the_copy();
 }
 
 }  // namespace

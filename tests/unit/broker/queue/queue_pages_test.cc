@@ -130,6 +130,20 @@ TEST_F(QueuePagesTest, AMessageThatWasDroppedAndIsNotYetCommittedCannotBeRemoved
   EXPECT_EQ(lane_.paged_count(), 1U);
 }
 
+TEST_F(QueuePagesTest, ARemovalThatIsCommittedAfterAPageOutTakesNoOtherMessageAlong) {
+  lane_.leave_in_two_steps();
+  for (int n = 0; n != 5; ++n) core_.publish(message(10), true);
+  core_.remove(0, {{.position = 2}});
+  for (const PositionRun& run : std::exchange(lane_.departures(), {})) pages_.departing(run);
+  while (lane_.resident_count() != 1) pages_.page_out(0);
+  finish_writes();
+  pages_.left_group({2, 1});
+  EXPECT_EQ(pages_.live_positions(), (std::vector<PositionRange>{{0, 1}, {3, 4}}));
+  pages_.left_group({1, 1});
+  pages_.left_group({3, 1});
+  EXPECT_EQ(pages_.live_positions(), (std::vector<PositionRange>{{0, 0}, {4, 4}}));
+}
+
 TEST_F(QueuePagesTest, AMessageThatHasLeftItsGroupDoesNotComeBackWithItsChunk) {
   for (int n = 0; n != 5; ++n) core_.publish(message(10), true);
   pages_.store(5);
