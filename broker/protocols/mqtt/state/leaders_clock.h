@@ -15,7 +15,8 @@ class LeadersClock {
   explicit LeadersClock(std::uint64_t origin) : origin_(origin) {}
 
   // The leader has read `time` between these two uptimes of this node. As long as `source` stays
-  // the same, any difference from the estimate is drift.
+  // the same, any difference from the estimate is drift, and a slow answer does not replace a
+  // better one.
   void note(std::uint64_t source, std::uint64_t time, std::uint64_t asked_at,
             std::uint64_t answered_at) {
     constexpr std::uint64_t kTolerance = 48;
@@ -23,20 +24,34 @@ class LeadersClock {
     if (source != source_.value_or(source) &&
         (time > at(answered_at) + error_ + kTolerance || time + kTolerance < at(asked_at)))
       jumped_at_ = answered_at;
+    const std::uint64_t lowest = time - answered_at, highest = time - asked_at;
+    const bool keeps_best = source == source_ && lowest < best_.origin_at(answered_at) &&
+                            best_.origin_at(answered_at) <= highest;
+    if (!keeps_best) best_ = {lowest, answered_at};
     is_known_ = true;
     source_ = source;
-    origin_ = time - answered_at;
-    error_ = answered_at - asked_at;
+    origin_ = best_.origin_at(answered_at);
+    error_ = highest - origin_;
   }
   // A leader of release 0.4.0 tells no time, so the nodes have no common clock.
   void note_silence() { is_known_ = false; }
 
   bool is_known() const { return is_known_; }
-  // It is early by the time that the leader's last answer took to arrive.
+  // It is early by the time that the leader's best recent answer took to arrive.
   std::uint64_t at(std::uint64_t uptime) const { return origin_ + uptime; }
   bool has_jumped_since(std::uint64_t uptime) const { return jumped_at_ >= uptime; }
 
  private:
+  struct Answer {
+    std::uint64_t origin = 0, answered_at = 0;
+
+    // The two clocks may drift apart by three percent.
+    std::uint64_t origin_at(std::uint64_t uptime) const {
+      return origin - (uptime - answered_at) / 32;
+    }
+  };
+
+  Answer best_;
   std::uint64_t origin_, error_ = 0;
   std::optional<std::uint64_t> source_, jumped_at_;
   bool is_known_ = true;

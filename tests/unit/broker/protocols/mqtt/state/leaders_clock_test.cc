@@ -15,6 +15,21 @@ TEST(LeadersClock, SlowAnswerIsNoJump) {
   EXPECT_FALSE(clock.has_jumped_since(0));
 }
 
+TEST(LeadersClock, SlowAnswerOfTheSameLeaderHardlyMovesTheEstimate) {
+  LeadersClock clock(0);
+  clock.note(1, 50'100, 100, 101);
+  clock.note(1, 50'201, 200, 1200);
+  EXPECT_LE(clock.at(1200), 51'200U);
+  EXPECT_GE(clock.at(1200), 51'150U);
+}
+
+TEST(LeadersClock, AnEarlierAnswerYieldsToOneThatContradictsIt) {
+  LeadersClock clock(0);
+  clock.note(1, 50'100, 100, 100);
+  clock.note(1, 50'500, 1000, 1010);
+  EXPECT_EQ(clock.at(1010), 50'500U);
+}
+
 TEST(LeadersClock, DriftIsNoJump) {
   LeadersClock clock(0);
   clock.note(1, 50'100, 100, 100);
