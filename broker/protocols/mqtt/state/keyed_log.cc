@@ -140,17 +140,15 @@ QueuePosition KeyedLog::end_at(std::uint64_t uptime) const {
   return std::min(known, index_.end());
 }
 
-std::uint64_t KeyedLog::leaders_time_at(std::uint64_t uptime) {
-  return leaders_wall_clock_.value_or(shard_.wall_time() - shard_.uptime()) + uptime;
-}
-
 // A write that was held up yields to another node's write that this node had not read then, and
-// that began later.
+// that may have begun later. So a stamp has the latest time at which its write can have begun, and
+// a write that was held up counts from the earliest. After a jump of the clock, that is unknown.
 void KeyedLog::stamp(Write& write) {
   constexpr std::uint64_t kSmallError = 5000;  // Milliseconds.
   if (!std::exchange(write.needs_stamp, false)) return;
   const KeyedRecord record = KeyedRecord::decode(*write.message).value();
-  const KeyVersion as_of_then{write.known_end, leaders_time_at(write.since)};
+  const KeyVersion as_of_then{
+      write.known_end, clock_.has_jumped_since(write.since) ? 0 : clock_.earliest_at(write.since)};
   const auto rival = index_.entries().find(record.key);
   write.is_overtaken =
       (write.is_late || shard_.uptime() >= write.since + kWriteHeldUp) &&
@@ -158,8 +156,8 @@ void KeyedLog::stamp(Write& write) {
       rival->second.version.nonce > as_of_then.nonce &&
       !std::binary_search(own_stamps_.begin(), own_stamps_.end(), rival->second.version);
   // Small errors of the estimate must not reorder this node's writes.
-  if (as_of_then.nonce > last_time_ || as_of_then.nonce + kSmallError < last_time_)
-    last_time_ = as_of_then.nonce;
+  const std::uint64_t began_by = clock_.latest_at(write.since);
+  if (began_by > last_time_ || began_by + kSmallError < last_time_) last_time_ = began_by;
   last_stamp_ = std::max(last_stamp_, KeyVersion{index_.end(), last_time_});
   if (own_stamps_.empty() || own_stamps_.back() < last_stamp_) own_stamps_.push_back(last_stamp_);
   write.message = record.encode(write.is_overtaken ? as_of_then : last_stamp_);

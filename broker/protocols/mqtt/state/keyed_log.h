@@ -132,8 +132,6 @@ class KeyedLog : public std::enable_shared_from_this<KeyedLog> {
   void on_pulse(const std::shared_ptr<const QueuePulse>& pulse);
   bool has_news() const;
   bool may_stamp() const;
-  // The leader's wall time. It is early by the time that the last answer took to arrive.
-  std::uint64_t leaders_time_at(std::uint64_t uptime);
   void stamp(Write& write);
   QueuePosition end_at(std::uint64_t uptime) const;
   void on_declared(const TopologyAnswer& answer);

@@ -263,8 +263,7 @@ void SessionStore::decide(const ClaimPtr& claiming, std::uint64_t read_at) {
     return learn_queues(claiming);
   claiming->version = {table_.log->index().next_epoch(), claiming->claim.nonce};
   const LeadersClock& clock = table_.log->clock();
-  claiming->claim.wanted.came_by =
-      clock.is_known() ? clock.at(claiming->came_at_uptime) + (shard_.uptime() - read_at) : 0;
+  claiming->claim.wanted.came_by = clock.is_known() ? clock.latest_at(claiming->came_at_uptime) : 0;
   races_.begin(claiming->claim.client_id, claiming->claim.nonce, claiming->seen);
   clear_the_way(claiming, old, claiming->seen);
 }
@@ -292,7 +291,7 @@ void SessionStore::look_at_client(const ClaimPtr& claiming, std::uint64_t read_a
 bool SessionStore::came_before(const KeyedIndex::Entry& entry, std::uint64_t uptime) const {
   const std::uint64_t came_by = record_of(&entry).came_by;
   const LeadersClock& clock = table_.log->clock();
-  return came_by != 0 && clock.is_known() && came_by <= clock.at(uptime);
+  return came_by != 0 && clock.is_known() && came_by <= clock.earliest_at(uptime);
 }
 
 // The log may be ahead of this node's definitions, and a session without its queues would be ended.
@@ -331,7 +330,8 @@ bool SessionStore::is_newer(const KeyedIndex::Entry& entry, const Claiming& clai
   const bool has_jumped = log.clock().has_jumped_since(came_at);
   if (!has_jumped && came_before(entry, came_at + kSimultaneous)) return false;
   if (is_after(entry, claiming.claim.came_at) && !is_after(entry, shard_.wall_time())) return true;
-  if (!came_before(entry, came_at + kSimultaneous) && came_before(entry, shard_.uptime()))
+  if (came_before(entry, shard_.uptime()) &&
+      record_of(&entry).came_by > log.clock().latest_at(came_at + kSimultaneous))
     return true;
   return (claiming.is_held_up || has_jumped) && entry.version.epoch >= claiming.unseen_from &&
          (entry.version.epoch >= log.first_live_epoch() || log.loaded_at() >= came_at);

@@ -27,6 +27,30 @@ class Claim {
   Node& node_;
 };
 
+// A node's process stands still for as long as this lives.
+class Pause {
+ public:
+  Pause(World& world, Node& node) : disturbance_(world), stalled_(node.stalled), node_(node) {
+    assert(!node.is_claimed);
+    node.is_claimed = true;
+    note("pauses {}", node.name());
+    process_.pause();
+  }
+  Pause(const Pause&) = delete;
+  Pause& operator=(const Pause&) = delete;
+  ~Pause() {
+    note("resumes {}", node_.name());
+    process_.resume();
+    node_.is_claimed = false;
+  }
+
+ private:
+  const Disturbance disturbance_;
+  const Holding stalled_;
+  Node& node_;
+  os::Process& process_ = *node_.process();
+};
+
 // Null if the node that the dice have chosen is claimed.
 inline Node* unclaimed_node(World& world, Dice& dice) {
   Node& node = world.any_node(dice);

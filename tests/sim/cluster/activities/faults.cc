@@ -63,16 +63,8 @@ void restart_most_nodes(World& world, Dice& dice) {
 void pause_node(World& world, Dice& dice) {
   Node* const node = unclaimed_node(world, dice);
   if (!node) return;
-  const Disturbance disturbance(world);
-  const Holding stalled(node->stalled);
-  os::Process& process = *node->process();
-  node->is_claimed = true;
-  note("pauses {}", node->name());
-  process.pause();
+  const Pause pause(world, *node);
   let_it_last(world, dice);
-  note("resumes {}", node->name());
-  process.resume();
-  node->is_claimed = false;
 }
 
 // As with swapping or a limit on the processor, single threads stand still while others go on.

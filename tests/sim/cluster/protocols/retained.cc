@@ -3,7 +3,9 @@
 
 #include <fmt/ranges.h>
 
+#include "tests/sim/cluster/activities/claim.h"
 #include "tests/sim/cluster/activities/reconnect.h"
+#include "tests/sim/cluster/activities/wrong_clock.h"
 #include "tests/sim/cluster/protocols/mqtt_checks.h"
 #include "tests/sim/cluster/protocols/mqtt_client.h"
 
@@ -52,6 +54,22 @@ class Retainer {
     });
   }
 
+  // A write waits at a paused node while another client replaces it. Then a clock may be set.
+  void write_across_pause(Node& node) {
+    MqttClient early(node, reader_), late(other_node(world_, dice_, node), writer_);
+    early.on_answer = late.on_answer = std::bind_front(&Retainer::take_answer, this);
+    if (!write_first_topic(early, 3s) || node.is_claimed) return;
+    const Disturbance disturbance(world_);
+    std::optional<Pause> pause(std::in_place, world_, node);
+    early.on_answer = [](const mqtt::Publish&, bool) {};
+    if (write_first_topic(early, os::draw(dice_, 1s, 3s))) return;
+    topics_.begin()->second.abandoned.merge(topics_.begin()->second.doubtful);
+    write_first_topic(late, 5s);
+    const WrongClock wrong(world_, world_.any_node(dice_), pick<Time>(dice_, {0s, -1h, 10s, 1h}));
+    pause.reset();
+    sleep(3s);
+  }
+
   // REQUIRES: all is calm.
   void check_all_nodes() try {
     std::set<std::map<std::string, Value>> views;
@@ -96,6 +114,14 @@ class Retainer {
       return true;
     if (!world_.is_calm_since(began)) return false;
     violate(7, "{} does not acknowledge a retained message", client.node().name());
+  }
+
+  // Returns whether the write is answered in time.
+  bool write_first_topic(MqttClient& client, Time patience) {
+    auto& [name, topic] = *topics_.begin();
+    topic.doubtful.insert(++last_);
+    client.publish({name, std::to_string(last_), 1, true});
+    return client.serve(now() + patience, [&] { return client.state().in_flight() == 0; });
   }
 
   void take_answer(const mqtt::Publish& message, bool is_accepted) {
@@ -161,6 +187,17 @@ void retain_messages(World& world, Dice& dice) {
   retainer->write();
   world.lasting_checks.emplace_back([retainer] { retainer->check_all_nodes(); });
   world.checks_after_disaster.emplace_back([retainer] { retainer->write_all_again(); });
+}
+
+void pause_retainer(World& world, Dice& dice) {
+  const auto retainer = std::make_shared<Retainer>(world, dice);
+  const Time began = now();
+  try {
+    retainer->write_across_pause(pick(dice, world.nodes));
+  } catch (const Closed& closed) {
+    world.judge(closed, began, nullptr);
+  }
+  world.lasting_checks.emplace_back([retainer] { retainer->check_all_nodes(); });
 }
 
 }  // namespace coney::sim::cluster

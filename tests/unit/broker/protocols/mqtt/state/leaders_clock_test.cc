@@ -9,9 +9,9 @@ TEST(LeadersClock, SlowAnswerIsNoJump) {
   LeadersClock clock(0);
   clock.note(1, 50'100, 100, 101);
   clock.note(2, 50'200, 200, 3000);
-  EXPECT_EQ(clock.at(3000), 50'200U);
+  EXPECT_EQ(clock.earliest_at(3000), 50'200U);
   clock.note(3, 54'000, 4000, 4000);
-  EXPECT_EQ(clock.at(5000), 55'000U);
+  EXPECT_EQ(clock.earliest_at(5000), 55'000U);
   EXPECT_FALSE(clock.has_jumped_since(0));
 }
 
@@ -19,15 +19,37 @@ TEST(LeadersClock, SlowAnswerOfTheSameLeaderHardlyMovesTheEstimate) {
   LeadersClock clock(0);
   clock.note(1, 50'100, 100, 101);
   clock.note(1, 50'201, 200, 1200);
-  EXPECT_LE(clock.at(1200), 51'200U);
-  EXPECT_GE(clock.at(1200), 51'150U);
+  EXPECT_LE(clock.earliest_at(1200), 51'200U);
+  EXPECT_GE(clock.earliest_at(1200), 51'150U);
+}
+
+TEST(LeadersClock, SlowAnswerAndSlowRequestEachGiveOneCloseBound) {
+  LeadersClock clock(0);
+  clock.note(1, 50'101, 100, 900);
+  EXPECT_EQ(clock.latest_at(1000), 51'001U);
+  clock.note(1, 51'199, 900, 1200);
+  EXPECT_EQ(clock.earliest_at(1200), 51'199U);
+  EXPECT_LE(clock.latest_at(1200), 51'215U);
+}
+
+TEST(LeadersClock, BoundsHoldADriftingClockAlsoWithManyAnswers) {
+  for (const std::uint64_t percent : {98, 102}) {
+    const auto leaders = [&](std::uint64_t uptime) { return 50'000 + uptime * percent / 100; };
+    LeadersClock clock(0);
+    clock.note(1, leaders(0), 0, 0);
+    for (std::uint64_t now = 20; now < 5000; now += 20) {
+      clock.note(1, leaders(now - 10), now - 20, now);
+      ASSERT_LE(clock.earliest_at(now), leaders(now) + 1);
+      ASSERT_GE(clock.latest_at(now) + 1, leaders(now));
+    }
+  }
 }
 
 TEST(LeadersClock, AnEarlierAnswerYieldsToOneThatContradictsIt) {
   LeadersClock clock(0);
   clock.note(1, 50'100, 100, 100);
   clock.note(1, 50'500, 1000, 1010);
-  EXPECT_EQ(clock.at(1010), 50'500U);
+  EXPECT_EQ(clock.earliest_at(1010), 50'500U);
 }
 
 TEST(LeadersClock, DriftIsNoJump) {
