@@ -10,6 +10,7 @@ import os
 import pathlib
 import re
 import shutil
+import signal
 import socket
 import ssl
 import sys
@@ -22,6 +23,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 from conformance.broker import Broker, free_port
 from conformance.certificates import certificate, revocation_list, tls_settings
 from conformance.checks import check, expect, run_all
+from conformance.production.issuers import COMPROMISE, DELTA, HOLD, ONLY_LEAVES, REMOVE, UNKNOWN, Holder, partition
 from conformance.waiting import PATIENCE, until
 
 
@@ -50,6 +52,22 @@ class Authority:
     def admitted(self, *names):
         return [name for name in names if self.admits(name)]
 
+    def admitted_holders(self, holders):
+        return [name for name, holder in holders.items() if self.admits(holder.file)]
+
+    def add_to_authorities(self, pem):
+        with (self.folder / "ca.pem").open("ab") as file:
+            file.write(pem)
+
+    def another_root(self, name):
+        root = Holder(self.folder, name)
+        self.add_to_authorities(root.pem)
+        return root
+
+    def checking_lists(self, mode):
+        return [*self.settings, f"ssl_options.crl_check = {mode}", "ssl_options.crl_sources.1 = dir",
+                f"ssl_options.crl_sources.1.path = {self.store}"]
+
 
 @contextlib.contextmanager
 def authority():
@@ -61,6 +79,18 @@ def await_line(broker, text):
     until(text, lambda: text in broker.log.read_text())
 
 
+def reload_now(broker):
+    """Saves the wait for the broker's timer."""
+    os.kill(broker.pid, signal.SIGHUP)
+
+
+def serve_files(folder):
+    handler = functools.partial(http.server.SimpleHTTPRequestHandler, directory=folder)
+    server = http.server.HTTPServer(("127.0.0.1", 0), handler)
+    threading.Thread(target=server.serve_forever, daemon=True).start()
+    return server
+
+
 def der_of(pem):
     return base64.b64decode(pem.split(b"-----")[2])
 
@@ -68,13 +98,13 @@ def der_of(pem):
 @check("a running broker follows the revocation lists of a directory, and only best_effort does without one")
 def lists_in_directory():
     for mode, without_list in ("true", []), ("best_effort", ["client"]):
-        with authority() as ca, Broker(settings=[
-                *ca.settings, f"ssl_options.crl_check = {mode}", "ssl_options.crl_sources.1 = dir",
-                f"ssl_options.crl_sources.1.path = {ca.store}"]):
+        with authority() as ca, Broker(settings=ca.checking_lists(mode)) as broker:
             expect(ca.admitted("client"), without_list)
             ca.publish("ca.crl", revocation_list(ca.folder, "ca", "client").replace(b"\n", b"\r\n"))
+            reload_now(broker)
             until("the list", lambda: ca.admitted("client", "server") == ["server"], 0.2)
             ca.publish("ca.crl", der_of(revocation_list(ca.folder, "ca", "server")))
+            reload_now(broker)
             until("the next list", lambda: ca.admitted("client", "server") == ["client"], 0.2)
 
 
@@ -88,9 +118,7 @@ def lasting_revocations():
         lists = revocation_list(ca.folder, "maker", "lost"), revocation_list(ca.folder, "ca", "client")
         ca.publish("both.crl", b"".join(map(der_of, lists)))
         ca.publish("update.lock", b"")
-        with Broker(settings=[*ca.settings, "ssl_options.crl_check = true", "ssl_options.crl_sources.1 = dir",
-                              f"ssl_options.crl_sources.1.path = {ca.store}",
-                              f"trust_store.directory = {trusted}"]) as broker:
+        with Broker(settings=[*ca.checking_lists("true"), f"trust_store.directory = {trusted}"]) as broker:
             expect(ca.admitted("client", "late", "kept", "lost"), ["late", "kept"])
             ca.publish("both.crl", b"<html>503</html>")
             ca.publish("a-delta.crl", revocation_list(ca.folder, "ca", "late", is_delta=True))
@@ -99,14 +127,111 @@ def lasting_revocations():
             await_line(broker, "both.crl: it has no revocation list; its earlier content")
 
 
+@check("only a later list that covers the certificate releases a hold")
+def holds():
+    # A list is its number, its age in hours, the reasons in the client's entries, and its extensions.
+    released = {
+        "later": [(1, 5, [HOLD], []), (2, 1, [], [])],
+        "removed by a delta": [(1, 5, [HOLD], []), (2, 1, [REMOVE], [DELTA])],
+        "removed by a complete list": [(1, 5, [HOLD], []), (2, 1, [REMOVE], [])],
+        "list of all leaves": [(1, 5, [HOLD], []), (2, 1, [], [ONLY_LEAVES])]}
+    kept = {
+        "older with a higher number": [(1, 1, [HOLD], []), (100, 700, [], [])],
+        "older base of a delta": [(2, 1, [HOLD], [DELTA]), (10, 9, [], [])],
+        "delta of another partition": [(1, 5, [HOLD], []), (2, 1, [REMOVE], [DELTA, partition("other")])],
+        "unknown critical extension": [(1, 5, [HOLD], []), (2, 1, [], [UNKNOWN])],
+        "removed and compromised": [(1, 1, [REMOVE, COMPROMISE], [])],
+        "held and compromised": [(1, 5, [HOLD, COMPROMISE], []), (2, 1, [], [])]}
+    with authority() as ca:
+        clients = {}
+        for name, lists in (released | kept).items():
+            root = ca.another_root(name)
+            client = clients[name] = root.leaf()
+            ca.publish(name, b"".join(root.list(number, age, [(client, reason) for reason in reasons], extensions)
+                                      for number, age, reasons, extensions in lists))
+        with Broker(settings=ca.checking_lists("true")):
+            expect(ca.admitted_holders(clients), list(released))
+
+
+@check("lists count across an authority's change of key, in cacertfile, and for a self-signed client")
+def signers_of_lists():
+    with authority() as ca:
+        root = ca.another_root("linked")
+        link = Holder(ca.folder, "linked", root)
+        old, new, bundled, own = map(ca.another_root, ("twin", "twin", "bundled", "own"))
+        clients = {"valid": link.leaf(), "by old key": link.leaf(), "by new key": old.leaf(),
+                   "in cacertfile": bundled.leaf(), "self-signed": own}
+        ca.add_to_authorities(bundled.list(2, 1, [(clients["in cacertfile"], COMPROMISE)]))
+        ca.publish("all.crl", b"".join([
+            root.list(1, 1, [(clients["by old key"], COMPROMISE)]), link.list(2, 1),
+            old.list(1, 9), new.list(2, 1, [(clients["by new key"], COMPROMISE)]),
+            Holder(ca.folder, "linked").list(3, 1, [(clients["valid"], COMPROMISE)]),  # Nobody trusts this key.
+            bundled.list(1, 5), own.list(1, 1, [(own, COMPROMISE)])]))
+        with Broker(settings=ca.checking_lists("true")):
+            expect(ca.admitted_holders(clients), ["valid"])
+
+
+@check("a wrong key, a missing directory or a broken link neither delays a revocation nor undoes one")
+def failed_reloads():
+    with authority() as ca:
+        root, trusted = ca.another_root("root"), ca.folder / "trusted"
+        clients = {name: root.leaf() for name in ("valid", "linked", "second", "third")}
+        trusted.mkdir()
+        (ca.folder / "target").write_bytes(root.list(1, 1, [(clients["linked"], COMPROMISE)]))
+        (ca.store / "link.crl").symlink_to(ca.folder / "target")
+        with Broker(settings=[*ca.checking_lists("best_effort"), f"trust_store.directory = {trusted}"]) as broker:
+            def reload(line):
+                reload_now(broker)
+                await_line(broker, line)
+
+            (ca.folder / "target").unlink()
+            trusted.rmdir()
+            ca.publish("second.crl", root.list(2, 1, [(clients["second"], COMPROMISE)]))
+            reload(f"{trusted}: No such file or directory; its earlier content")
+            await_line(broker, "link.crl: No such file or directory; its earlier content")
+            until("the second list", lambda: ca.admitted_holders(clients) == ["valid", "third"], 0.2)
+            shutil.copy(ca.folder / "client.key", ca.folder / "server.key")
+            ca.publish("third.crl", root.list(3, 1, [(clients["third"], COMPROMISE)]))
+            reload("cannot use the TLS key")
+            until("the third list", lambda: ca.admitted_holders(clients) == ["valid"], 0.2)
+            ca.store.rename(ca.folder / "gone")
+            reload(f"{ca.store}: No such file or directory; its earlier content")
+            expect(ca.admitted_holders(clients), ["valid"])
+
+
+@check("an older list, a forged list or a lone delta list does not replace a download")
+def wrong_downloads():
+    with authority() as ca:
+        server = serve_files(ca.store)
+        root, url = ca.another_root("root"), f"http://127.0.0.1:{server.server_port}"
+        wrong = {"older": root.list(1, 9), "forged": Holder(ca.folder, "root").list(3, 1),
+                 "delta": root.list(3, 1, extensions=[DELTA])}
+        clients = {name: root.leaf(f"crlDistributionPoints=URI:{url}/{name}") for name in (*wrong, "renewed")}
+        clients["freshest"] = root.leaf(f"freshestCRL=URI:{url}/freshest")
+        for name, client in clients.items():  # An expired list is renewed after ten seconds instead of a minute.
+            ca.publish(name, root.list(2, 5, [(client, HOLD)], lasts=1))
+        with Broker(settings=[*ca.settings, "ssl_options.crl_check = best_effort",
+                              "ssl_options.crl_sources.1 = http"]) as broker:
+            until("the downloads", lambda: not ca.admitted_holders(clients), 0.2)
+            for name, content in (wrong | {"renewed": root.list(3, 1)}).items():
+                ca.publish(name, content)
+
+            def has_renewed():
+                admitted = ca.admitted_holders(clients)
+                reload_now(broker)  # The broker logs failed downloads when it reloads.
+                return "renewed" in admitted and all(f"{url}/{name}: " in broker.log.read_text() for name in wrong)
+
+            until("the renewals", has_renewed, 0.5, PATIENCE + 10)
+            expect(ca.admitted_holders(clients), ["renewed"])
+        server.shutdown()
+
+
 @check("advanced.config has lists downloaded from the certificates' URLs")
 def downloaded_lists():
     terms = """[{rabbit, [{ssl_options, [{crl_check, peer},
                                          {crl_cache, {ssl_crl_cache, {internal, [{http, 600000}]}}}]}]}]."""
     with authority() as ca, socket.create_server(("127.0.0.1", 0)) as silent:
-        handler = functools.partial(http.server.SimpleHTTPRequestHandler, directory=ca.store)
-        server = http.server.HTTPServer(("127.0.0.1", 0), handler)
-        threading.Thread(target=server.serve_forever, daemon=True).start()
+        server = serve_files(ca.store)
         for name in "good", "stolen":
             certificate(ca.folder, name, "ca", crl_url=f"http://127.0.0.1:{server.server_port}/ca.crl")
         ca.publish("ca.crl", der_of(revocation_list(ca.folder, "ca", "stolen")))
@@ -118,6 +243,7 @@ def downloaded_lists():
             until("the download", lambda: ca.admits("good"), 0.2)
             until("the download in PEM", lambda: ca.admits("text"), 0.2)
             expect(ca.admitted("stolen", "client", "absent", "stalled"), [])
+            reload_now(broker)
             await_line(broker, f"cannot download the revocation list http://127.0.0.1:{port}/absent: ")
             broker.restart_cleanly()  # The stalled download must not delay the exit.
         server.shutdown()

@@ -44,7 +44,8 @@ SetupResult<std::vector<std::string>> files_in(const std::string& directory) {
   std::error_code error, ignored;
   for (fs::directory_iterator at(directory, error); !error && at != fs::directory_iterator();
        at.increment(error)) {
-    if (!at->path().filename().string().starts_with('.') && at->is_regular_file(ignored))
+    if (at->path().filename().string().starts_with('.')) continue;
+    if (at->is_regular_file(ignored) || !fs::exists(at->path(), ignored))
       files.push_back(at->path().string());
   }
   if (error) return SetupError{"cannot read the directory " + directory + ": " + error.message()};

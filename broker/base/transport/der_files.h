@@ -11,8 +11,8 @@ namespace coney {
 
 inline constexpr std::size_t kLargestDerFile = std::size_t{64} << 20;
 
-// The regular files, sorted. Hidden files are left out, because editors and Kubernetes keep copies
-// under such names.
+// The regular files and the broken symbolic links, sorted. Hidden files are left out, because
+// editors and Kubernetes keep copies under such names.
 SetupResult<std::vector<std::string>> files_in(const std::string& directory);
 
 // Returns the DER of each PEM block with this label, or each object if the bytes are DER.

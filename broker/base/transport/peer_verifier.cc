@@ -8,6 +8,8 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
+#include <mutex>
 #include <set>
 
 #include "broker/base/transport/der_files.h"
@@ -41,14 +43,13 @@ int outcome_of(X509_STORE_CTX* verification) {
   return error == X509_V_OK ? X509_V_ERR_UNSPECIFIED : error;
 }
 
-// is_revoked() has the last word on its lists, because OpenSSL misses a delta's release of a hold.
-// OpenSSL also finds lists in the file of the authorities.
+// is_revoked() has the last word on holds, because OpenSSL misses a delta's release of a hold.
 bool is_released_hold(X509_STORE_CTX* verification) {
-  const auto* lists =
-      static_cast<const std::vector<RevocationList>*>(X509_STORE_CTX_get_app_data(verification));
-  const X509_CRL* const current = X509_STORE_CTX_get0_current_crl(verification);
+  X509_REVOKED* entry = nullptr;
   return X509_STORE_CTX_get_error(verification) == X509_V_ERR_CERT_REVOKED &&
-         std::ranges::any_of(*lists, [current](const auto& list) { return list.get() == current; });
+         X509_CRL_get0_by_cert(X509_STORE_CTX_get0_current_crl(verification), &entry,
+                               X509_STORE_CTX_get_current_cert(verification)) != 0 &&
+         is_hold_entry(entry);
 }
 
 // These two are for a chain that is valid apart from revocation.
@@ -58,25 +59,48 @@ int excuse_root(int is_valid, X509_STORE_CTX* verification) {
              sk_X509_num(X509_STORE_CTX_get0_chain(verification));
 }
 int excuse_lists(int is_valid, X509_STORE_CTX* verification) {
-  return is_valid || is_released_hold(verification) ||
+  return excuse_root(is_valid, verification) ||
          X509_STORE_CTX_get_error(verification) != X509_V_ERR_CERT_REVOKED;
 }
 
-// An authority may change its key and keep its name. OpenSSL would try only the newest list.
-void drop_lists_of_namesakes(const X509* issuer, std::vector<RevocationList>& lists) {
-  const auto has_name = [issuer](const RevocationList& list) {
-    return X509_NAME_cmp(X509_CRL_get_issuer(list.get()), X509_get_subject_name(issuer)) == 0;
-  };
-  if (!issuer || std::ranges::count_if(lists, has_name) < 2) return;
-  std::erase_if(lists, [&](const RevocationList& list) {
-    return has_name(list) && X509_CRL_verify(list.get(), X509_get0_pubkey(issuer)) != 1;
+// Looks in the verified chain above the certificate at `depth`, and among the context's
+// authorities. The top of the chain is its own issuer.
+IssuerCertificates issuers_in(X509_STORE_CTX* passed, int depth) {
+  STACK_OF(X509)* const chain = X509_STORE_CTX_get0_chain(passed);
+  const int top = sk_X509_num(chain) - 1, first = std::min(depth + 1, top);
+  const X509_NAME* const name = X509_get_subject_name(sk_X509_value(chain, first));
+  IssuerCertificates issuers;
+  for (int n = first; n <= top; ++n) {
+    X509* const each = sk_X509_value(chain, n);
+    if (X509_NAME_cmp(X509_get_subject_name(each), name) != 0) continue;
+    X509_up_ref(each);
+    issuers.emplace_back(each, X509_free);
+  }
+  STACK_OF(X509)* const trusted = X509_STORE_CTX_get1_certs(passed, name);
+  for (int n = 0; n < sk_X509_num(trusted); ++n)
+    issuers.emplace_back(sk_X509_value(trusted, n), X509_free);
+  sk_X509_free(trusted);
+  return issuers;
+}
+
+// An authority may change its key and keep its name. OpenSSL would try only the newest list, even
+// if the chain does not have its key.
+void drop_lists_of_namesakes(const X509_NAME* name, STACK_OF(X509) * chain,
+                             RevocationLists& lists) {
+  const auto has_name = [name](const auto& list) { return list->has_issuer(name); };
+  if (std::ranges::count_if(lists, has_name) < 2) return;
+  std::erase_if(lists, [&](const auto& list) {
+    for (int n = 0; n < sk_X509_num(chain); ++n) {
+      if (list->is_signed_by(sk_X509_value(chain, n))) return false;
+    }
+    return has_name(list);
   });
 }
 
 // The methods return OpenSSL's X509_V_* codes.
 struct PeerVerifier {
   PeerRules rules;
-  std::vector<RevocationList> lists{};
+  RevocationLists lists{};
   std::set<Fingerprint> trusted{};
 
   int verify(X509_STORE_CTX* verification) const {
@@ -114,49 +138,57 @@ struct PeerVerifier {
   // The issuer of a listed certificate is unknown, so only local lists can revoke it.
   int check_listed(X509_STORE_CTX* passed, STACK_OF(X509) * anchors) const {
     if (X509* const own = X509_STORE_CTX_get0_cert(passed); is_listed(own))
-      return is_revoked(own, nullptr, lists) ? X509_V_ERR_CERT_REVOKED : X509_V_OK;
+      return is_revoked(own, {}, lists) ? X509_V_ERR_CERT_REVOKED : X509_V_OK;
     STACK_OF(X509)* const chain = X509_STORE_CTX_get0_chain(passed);
     if (rules.revocation != PeerRules::Revocation::kPeer &&
-        is_revoked(sk_X509_value(chain, sk_X509_num(chain) - 1), nullptr, lists))
+        is_revoked(sk_X509_value(chain, sk_X509_num(chain) - 1), {}, lists))
       return X509_V_ERR_CERT_REVOKED;
     return check_revocation(passed, anchors);
   }
 
-  int checked_in(STACK_OF(X509) * chain) const {
-    return rules.revocation == PeerRules::Revocation::kPeer ? 1 : sk_X509_num(chain) - 1;
-  }
-
-  std::vector<RevocationList> lists_for(STACK_OF(X509) * chain) const {
-    std::vector<RevocationList> all = lists;
-    for (int n = 0; rules.crl_download_timeout && n < checked_in(chain); ++n) {
-      for (RevocationList& list :
-           download_revocation_lists(sk_X509_value(chain, n), *rules.crl_download_timeout))
-        all.push_back(std::move(list));
-    }
-    return all;
+  // The client's own certificate is checked even if it is the root.
+  std::vector<IssuedCertificate> checked_in(X509_STORE_CTX* passed) const {
+    STACK_OF(X509)* const chain = X509_STORE_CTX_get0_chain(passed);
+    const int count =
+        rules.revocation == PeerRules::Revocation::kPeer ? 1 : std::max(1, sk_X509_num(chain) - 1);
+    std::vector<IssuedCertificate> checked;
+    checked.reserve(static_cast<std::size_t>(count));
+    for (int n = 0; n < count; ++n)
+      checked.push_back({sk_X509_value(chain, n), issuers_in(passed, n)});
+    return checked;
   }
 
   int check_revocation(X509_STORE_CTX* passed, STACK_OF(X509) * anchors = nullptr) const {
+    const std::vector<IssuedCertificate> checked = checked_in(passed);
+    RevocationLists all;
+    if (rules.crl_download_timeout)
+      all = download_revocation_lists(checked, *rules.crl_download_timeout);
+    all.insert(all.begin(), lists.begin(), lists.end());
+    for (const auto& [certificate, issuers] : checked) {
+      if (is_revoked(certificate, issuers, all)) return X509_V_ERR_CERT_REVOKED;
+    }
+    // OpenSSL would take a delta for a complete list.
+    std::erase_if(all, [](const auto& list) { return list->is_delta(); });
+    for (const IssuedCertificate& each : checked) {
+      drop_lists_of_namesakes(X509_get_issuer_name(each.certificate),
+                              X509_STORE_CTX_get0_chain(passed), all);
+    }
+    return check_lists(passed, anchors, all);
+  }
+
+  // OpenSSL checks that each issuer has a valid list.
+  int check_lists(X509_STORE_CTX* passed, STACK_OF(X509) * anchors,
+                  const RevocationLists& all) const {
     using enum PeerRules::Revocation;
     const Verification again = another_verification(
         passed,
         X509_V_FLAG_CRL_CHECK | (rules.revocation == kPeer ? 0 : X509_V_FLAG_CRL_CHECK_ALL));
-    STACK_OF(X509)* const chain = X509_STORE_CTX_get0_chain(passed);
-    std::vector<RevocationList> all = lists_for(chain);
-    for (int n = 0; n < checked_in(chain); ++n) {
-      if (is_revoked(sk_X509_value(chain, n), sk_X509_value(chain, n + 1), all))
-        return X509_V_ERR_CERT_REVOKED;
-    }
-    // OpenSSL checks that each issuer has a valid list. It would take a delta for a complete list.
-    std::erase_if(all, is_delta_list);
-    for (int n = 0; n < checked_in(chain); ++n)
-      drop_lists_of_namesakes(sk_X509_value(chain, n + 1), all);
-    if (!again || X509_STORE_CTX_set_app_data(again.get(), &all) != 1) return X509_V_ERR_OUT_OF_MEM;
+    if (!again) return X509_V_ERR_OUT_OF_MEM;
     STACK_OF(X509_CRL)* const stack =
         sk_X509_CRL_new_reserve(nullptr, static_cast<int>(all.size()));
     if (!stack) return X509_V_ERR_OUT_OF_MEM;
     if (anchors) X509_STORE_CTX_set0_trusted_stack(again.get(), anchors);
-    for (const RevocationList& list : all) sk_X509_CRL_push(stack, list.get());
+    for (const auto& list : all) sk_X509_CRL_push(stack, list->native());
     X509_STORE_CTX_set0_crls(again.get(), stack);
     X509_STORE_CTX_set_verify_cb(again.get(),
                                  rules.revocation == kBestEffort ? excuse_lists : excuse_root);
@@ -176,13 +208,10 @@ bool is_authority_der(const std::string& der) {
 }
 
 // A damaged file is only a warning. An error would keep the certificates that have been removed.
-SetupResult<std::vector<std::string>> read_trust_store(const std::string& directory,
-                                                       std::set<Fingerprint>& trusted) {
-  std::vector<std::string> warnings;
-  if (directory.empty()) return warnings;
-  const auto files = files_in(directory);
-  if (!files) return files.error();
-  for (const std::string& file : *files) {
+std::set<Fingerprint> read_trusted_files(const std::vector<std::string>& files,
+                                         std::vector<std::string>& warnings) {
+  std::set<Fingerprint> trusted;
+  for (const std::string& file : files) {
     const auto objects = read_der_objects(file, PEM_STRING_X509);
     if (!objects || objects->empty()) {
       warnings.push_back("the trust store leaves out " +
@@ -197,33 +226,100 @@ SetupResult<std::vector<std::string>> read_trust_store(const std::string& direct
     SHA256(reinterpret_cast<const unsigned char*>(der.data()), der.size(), fingerprint.data());
     trusted.insert(fingerprint);
   }
-  return warnings;
+  return trusted;
 }
+
+// Only a directory that the process has never read is an error.
+SetupResult<std::set<Fingerprint>> read_trust_store(const std::string& directory,
+                                                    std::vector<std::string>& warnings) {
+  if (directory.empty()) return std::set<Fingerprint>();
+  static std::mutex mutex;
+  static std::map<std::string, std::set<Fingerprint>> last_read;  // By directory.
+  const std::lock_guard lock(mutex);
+  const auto files = files_in(directory);
+  if (files) return last_read[directory] = read_trusted_files(*files, warnings);
+  if (!last_read.contains(directory)) return files.error();
+  warnings.push_back(files.error().reason + "; its earlier content remains in use");
+  return last_read[directory];
+}
+
+// OpenSSL has loaded these lists from the file of the authorities. From now on it sees them only
+// among the others, so that the same rules apply to all lists.
+RevocationLists take_over_lists(X509_STORE* store) {
+  RevocationLists lists;
+  const STACK_OF(X509_OBJECT)* const objects = X509_STORE_get0_objects(store);
+  for (int n = 0; n < sk_X509_OBJECT_num(objects); ++n) {
+    X509_CRL* const list = X509_OBJECT_get0_X509_CRL(sk_X509_OBJECT_value(objects, n));
+    if (!list) continue;
+    X509_CRL_up_ref(list);
+    lists.push_back(std::make_shared<const RevocationList>(list));
+  }
+  X509_STORE_set_lookup_crls(
+      store,
+      [](const X509_STORE_CTX*, const X509_NAME*) -> STACK_OF(X509_CRL) * { return nullptr; });
+  return lists;
+}
+
+// A context owns one of these. A handshake keeps the verifier with which it has begun.
+class ReloadableVerifier {
+ public:
+  ReloadableVerifier(PeerRules rules, RevocationLists of_authorities)
+      : rules_(std::move(rules)), of_authorities_(std::move(of_authorities)) {}
+
+  // Returns the warnings. `lists` count in addition to those of the directories.
+  SetupResult<std::vector<std::string>> load(RevocationLists lists = {}) {
+    std::vector<std::string> warnings;
+    auto trusted = read_trust_store(rules_.trust_directory, warnings);
+    if (!trusted) return trusted.error();
+    const auto found = read_revocation_lists(rules_.crl_directories, warnings);
+    if (!found) return found.error();
+    lists.insert(lists.end(), found->begin(), found->end());
+    lists.insert(lists.end(), of_authorities_.begin(), of_authorities_.end());
+    auto next = std::make_shared<const PeerVerifier>(
+        PeerVerifier{rules_, std::move(lists), std::move(*trusted)});
+    const std::lock_guard lock(mutex_);
+    current_.swap(next);
+    return warnings;
+  }
+
+  std::shared_ptr<const PeerVerifier> current() const {
+    const std::lock_guard lock(mutex_);
+    return current_;
+  }
+
+ private:
+  const PeerRules rules_;
+  const RevocationLists of_authorities_;
+  mutable std::mutex mutex_;
+  std::shared_ptr<const PeerVerifier> current_;  // Is guarded by mutex_.
+};
 
 int verify_peer(X509_STORE_CTX* verification, void* verifier) {
   ERR_set_mark();
-  const int error = static_cast<const PeerVerifier*>(verifier)->verify(verification);
+  const int error = static_cast<ReloadableVerifier*>(verifier)->current()->verify(verification);
   ERR_pop_to_mark();
   X509_STORE_CTX_set_error(verification, error);
   return error == X509_V_OK;
 }
 
 void free_verifier(void*, void* verifier, CRYPTO_EX_DATA*, int, long, void*) {
-  delete static_cast<PeerVerifier*>(verifier);
+  delete static_cast<ReloadableVerifier*>(verifier);
+}
+
+int verifier_slot() {
+  static const int kSlot = SSL_CTX_get_ex_new_index(0, nullptr, nullptr, nullptr, free_verifier);
+  return kSlot;
 }
 
 }  // namespace
 
 SetupResult<std::vector<std::string>> use_peer_rules(SSL_CTX* context, const PeerRules& rules) {
   if (rules == PeerRules()) return std::vector<std::string>();
-  std::vector<std::string> damaged;
-  auto lists = read_revocation_lists(rules.crl_directories, damaged);
-  if (!lists) return lists.error();
-  auto verifier = std::make_unique<PeerVerifier>(PeerVerifier{rules, std::move(*lists)});
-  auto warnings = read_trust_store(rules.trust_directory, verifier->trusted);
-  if (warnings) warnings->insert(warnings->end(), damaged.begin(), damaged.end());
-  static const int kSlot = SSL_CTX_get_ex_new_index(0, nullptr, nullptr, nullptr, free_verifier);
-  if (SSL_CTX_set_ex_data(context, kSlot, verifier.get()) != 1)
+  auto verifier =
+      std::make_unique<ReloadableVerifier>(rules, take_over_lists(SSL_CTX_get_cert_store(context)));
+  auto warnings = verifier->load();
+  if (!warnings) return warnings;
+  if (SSL_CTX_set_ex_data(context, verifier_slot(), verifier.get()) != 1)
     return SetupError{take_openssl_error()};
   SSL_CTX_set_cert_verify_callback(context, verify_peer, verifier.release());
   if (!rules.trust_directory.empty()) {
@@ -232,6 +328,15 @@ SetupResult<std::vector<std::string>> use_peer_rules(SSL_CTX* context, const Pee
     SSL_CTX_set_client_CA_list(context, nullptr);
   }
   return warnings;
+}
+
+std::vector<std::string> reload_peer_rules(SSL_CTX* context, const std::string& authority_file) {
+  auto* const verifier =
+      static_cast<ReloadableVerifier*>(SSL_CTX_get_ex_data(context, verifier_slot()));
+  if (!verifier) return {};
+  const auto lists = read_list_file(authority_file);  // Most such files have no list.
+  const auto warnings = verifier->load(lists ? *lists : RevocationLists());
+  return warnings ? *warnings : std::vector{warnings.error().reason};
 }
 
 }  // namespace coney

@@ -11,8 +11,12 @@ struct ssl_ctx_st;
 
 namespace coney {
 
-// Reads the files, whose contents then live as long as the context. Returns a warning for each file
-// that has been left out, wholly or in part.
+// Reads the files, and returns a warning for each file that has been left out, wholly or in part.
+// REQUIRES: the context has its authorities, and no other thread uses it yet.
 SetupResult<std::vector<std::string>> use_peer_rules(ssl_ctx_st* context, const PeerRules& rules);
+
+// Reads the directories and the lists in the file of the authorities again, for a context that
+// other threads may be using. Returns the warnings.
+std::vector<std::string> reload_peer_rules(ssl_ctx_st* context, const std::string& authority_file);
 
 }  // namespace coney

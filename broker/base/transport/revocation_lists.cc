@@ -3,6 +3,7 @@
 #include <openssl/err.h>
 #include <openssl/http.h>
 #include <openssl/pem.h>
+#include <openssl/sha.h>
 #include <openssl/x509v3.h>
 
 #include <algorithm>
@@ -12,6 +13,7 @@
 #include <map>
 #include <mutex>
 #include <thread>
+#include <tuple>
 #include <utility>
 
 #include "broker/base/transport/der_files.h"
@@ -27,24 +29,17 @@ namespace {
 [[maybe_unused]] const int kOpenSslOutlivesExit =
     OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, nullptr);
 
-using FoundLists = SetupResult<std::vector<RevocationList>>;  // At least one.
+using FoundLists = SetupResult<RevocationLists>;  // At least one.
 
 FoundLists decode_lists(const std::vector<std::string>& objects) {
   if (objects.empty()) return SetupError{"it has no revocation list"};
-  std::vector<RevocationList> lists;
+  RevocationLists lists;
   for (const std::string& der : objects) {
     const auto* bytes = reinterpret_cast<const unsigned char*>(der.data());
-    if (!lists.emplace_back(d2i_X509_CRL(nullptr, &bytes, std::ssize(der)), X509_CRL_free))
-      return SetupError{take_openssl_error()};
+    X509_CRL* const list = d2i_X509_CRL(nullptr, &bytes, std::ssize(der));
+    if (!list) return SetupError{take_openssl_error()};
+    lists.push_back(std::make_shared<const RevocationList>(list));
   }
-  return lists;
-}
-
-FoundLists read_list_file(const std::string& file) {
-  const auto objects = read_der_objects(file, PEM_STRING_X509_CRL);
-  if (!objects) return objects.error();
-  FoundLists lists = decode_lists(*objects);
-  if (!lists) return SetupError{file + ": " + lists.error().reason};
   return lists;
 }
 
@@ -71,11 +66,49 @@ SetupResult<std::vector<std::string>> fetch_der_lists(const std::string& url,
   return SetupError{"it is larger than 64 MiB"};
 }
 
-FoundLists fetch_lists(const std::string& url, std::chrono::milliseconds timeout) {
+struct DownloadedLists {
+  RevocationLists latest;
+  // Earlier lists stay if the latest ones have another key or another partition.
+  RevocationLists retained;
+
+  RevocationLists all() const {
+    RevocationLists lists = latest;
+    lists.insert(lists.end(), retained.begin(), retained.end());
+    return lists;
+  }
+
+  bool is_outdated() const {
+    return latest.empty() || std::ranges::any_of(latest, &RevocationList::has_expired);
+  }
+};
+
+// A download over plain HTTP may be anything, so it must not make the cache forget a revocation.
+SetupResult<DownloadedLists> renew_lists(const DownloadedLists& cached, RevocationLists found,
+                                         const IssuerCertificates& issuers) {
+  std::erase_if(found, [&](const auto& list) { return !is_signed_by_any(*list, issuers); });
+  if (found.empty()) return SetupError{"the certificate's authority has not signed it"};
+  for (const auto& earlier : cached.latest) {
+    const auto follows = [&](const auto& list) { return is_as_recent(*list, *earlier); };
+    if (!earlier->is_postdated() && std::ranges::none_of(found, follows))
+      return SetupError{"it is older than the list in use, or is only a delta list"};
+  }
+  RevocationLists retained = cached.all();
+  std::erase_if(retained, [&](const auto& earlier) {
+    return std::ranges::any_of(
+        found, [&](const auto& list) { return supersedes(*list, *earlier, issuers); });
+  });
+  return DownloadedLists{std::move(found), std::move(retained)};
+}
+
+SetupResult<DownloadedLists> fetch_lists(const std::string& url, std::chrono::milliseconds timeout,
+                                         const DownloadedLists& cached,
+                                         const IssuerCertificates& issuers) {
   name_this_thread("download");
   const auto objects = fetch_der_lists(url, timeout);
   if (!objects) return objects.error();
-  return decode_lists(*objects);
+  FoundLists found = decode_lists(*objects);
+  if (!found) return found.error();
+  return renew_lists(cached, std::move(*found), issuers);
 }
 
 std::string without_login_and_query(std::string url) {
@@ -83,12 +116,39 @@ std::string without_login_and_query(std::string url) {
   return url.substr(0, url.find('?'));
 }
 
-bool has_expired(const std::vector<RevocationList>& lists) {
-  return lists.empty() || std::ranges::any_of(lists, [](const RevocationList& list) {
-           const ASN1_TIME* const end = X509_CRL_get0_nextUpdate(list.get());
-           return end && X509_cmp_current_time(end) <= 0;
-         });
-}
+// Each authority has its own cache for a URL, so that it cannot displace the lists of another.
+struct ListSource {
+  std::string url;
+  std::array<unsigned char, SHA256_DIGEST_LENGTH> issuer_name{}, issuer_key{};
+
+  ListSource(std::string address, const X509* issuer) : url(std::move(address)) {
+    X509_NAME_digest(X509_get_subject_name(issuer), EVP_sha256(), issuer_name.data(), nullptr);
+    X509_pubkey_digest(issuer, EVP_sha256(), issuer_key.data(), nullptr);
+  }
+
+  bool operator<(const ListSource& other) const {
+    return std::tie(url, issuer_name, issuer_key) <
+           std::tie(other.url, other.issuer_name, other.issuer_key);
+  }
+};
+
+struct ListDownload {
+  using Clock = std::chrono::steady_clock;
+
+  DownloadedLists lists;
+  std::shared_future<SetupResult<DownloadedLists>> next;
+  Clock::time_point began = Clock::time_point::min(), lists_from;
+  bool has_failed = false;
+
+  RevocationLists await_lists() const {
+    using namespace std::chrono_literals;
+    if (!next.valid() || has_failed) return lists.all();
+    // After a quiet time, the cached lists may be far older than a minute.
+    const bool is_stale = lists.is_outdated() || lists_from < began - 5min;
+    const bool has_ended = is_stale && next.wait_until(began + 500ms) == std::future_status::ready;
+    return has_ended && next.get() ? next.get()->all() : lists.all();
+  }
+};
 
 class ListDownloads {
  public:
@@ -97,53 +157,44 @@ class ListDownloads {
     return downloads;
   }
 
-  std::vector<RevocationList> get(const std::string& url, std::chrono::milliseconds timeout) {
+  // Starts a download if one is due. Returns a copy, because the entry may be evicted.
+  ListDownload renew(const std::string& url, const IssuerCertificates& issuers,
+                     std::chrono::milliseconds timeout) {
     using namespace std::chrono_literals;
-    std::unique_lock lock(mutex_);
-    if (!by_url_.contains(url) && !make_room()) return {};
-    Download& download = by_url_[url];
+    const ListSource source(url, issuers.front().get());
+    const std::lock_guard lock(mutex_);
+    if (!by_source_.contains(source) && !make_room()) return {};
+    ListDownload& download = by_source_[source];
     collect(url, download);
-    const bool is_urgent = download.has_failed || has_expired(download.lists);
-    if (!download.next.valid() && download.began < Clock::now() - (is_urgent ? 10s : 60s)) {
-      download.began = Clock::now();
-      std::packaged_task<FoundLists()> task([url, timeout] { return fetch_lists(url, timeout); });
+    const auto now = ListDownload::Clock::now();
+    const bool is_urgent = download.has_failed || download.lists.is_outdated();
+    if (!download.next.valid() && download.began < now - (is_urgent ? 10s : 60s)) {
+      download.began = now;
+      std::packaged_task<SetupResult<DownloadedLists>()> task(
+          [url, timeout, issuers, cached = download.lists] {
+            return fetch_lists(url, timeout, cached, issuers);
+          });
       auto next = task.get_future();
       std::thread(std::move(task)).detach();
       download.next = std::move(next);
     }
-    // After a quiet time, the cached lists may be far older than a minute.
-    const bool is_stale =
-        has_expired(download.lists) || download.lists_from < download.began - 5min;
-    if (!download.next.valid() || !is_stale || download.has_failed) return download.lists;
-    const Download awaited = download;  // The entry may be evicted meanwhile.
-    lock.unlock();
-    const bool has_ended =
-        awaited.next.wait_until(awaited.began + 500ms) == std::future_status::ready;
-    return has_ended && awaited.next.get() ? *awaited.next.get() : awaited.lists;
+    return download;
   }
 
   std::vector<std::string> take_warnings() {
     const std::lock_guard lock(mutex_);
-    for (auto& [url, download] : by_url_) collect(url, download);
+    for (auto& [source, download] : by_source_) collect(source.url, download);
     return std::exchange(warnings_, {});
   }
 
  private:
-  using Clock = std::chrono::steady_clock;
   static constexpr std::size_t kMostUrls = 64;
 
-  struct Download {
-    std::vector<RevocationList> lists;
-    std::shared_future<FoundLists> next;
-    Clock::time_point began = Clock::time_point::min(), lists_from;
-    bool has_failed = false;
-  };
-
-  void collect(const std::string& url, Download& download) {
+  void collect(const std::string& url, ListDownload& download) {
     if (!download.next.valid() ||
         download.next.wait_for(std::chrono::seconds(0)) != std::future_status::ready)
       return;
-    const FoundLists found = std::exchange(download.next, {}).get();
+    const auto found = std::exchange(download.next, {}).get();
     if (found) {
       download.lists = *found;
       download.lists_from = download.began;
@@ -156,70 +207,29 @@ class ListDownloads {
 
   // Evicts the oldest download. Running ones stay, which limits the number of threads.
   bool make_room() {
-    if (by_url_.size() < kMostUrls) return true;
+    if (by_source_.size() < kMostUrls) return true;
     if (!std::exchange(has_been_full_, true))
       warnings_.emplace_back(
           "clients name more than 64 URLs of revocation lists, so the oldest downloads are "
           "dropped");
-    for (auto& [url, download] : by_url_) collect(url, download);
-    const auto oldest = std::ranges::min_element(by_url_, {}, [](const auto& each) {
+    for (auto& [source, download] : by_source_) collect(source.url, download);
+    const auto oldest = std::ranges::min_element(by_source_, {}, [](const auto& each) {
       return std::pair(each.second.next.valid(), each.second.began);
     });
     if (oldest->second.next.valid()) return false;
-    by_url_.erase(oldest);
+    by_source_.erase(oldest);
     return true;
   }
 
   std::mutex mutex_;
-  std::map<std::string, Download> by_url_;
+  std::map<ListSource, ListDownload> by_source_;
   std::vector<std::string> warnings_;
   bool has_been_full_ = false;
 };
 
-// The results of X509_CRL_get0_by_cert().
-constexpr int kNotOnList = 0, kOnList = 1, kRemovedFromList = 2;
-
-bool is_hold(const X509_REVOKED* entry) {
-  const std::unique_ptr<ASN1_ENUMERATED, decltype(&ASN1_ENUMERATED_free)> reason(
-      static_cast<ASN1_ENUMERATED*>(
-          X509_REVOKED_get_ext_d2i(entry, NID_crl_reason, nullptr, nullptr)),
-      ASN1_ENUMERATED_free);
-  return reason && ASN1_ENUMERATED_get(reason.get()) == CRL_REASON_CERTIFICATE_HOLD;
-}
-
-// An authority may divide its certificates among several lists. Returns null for an undivided list.
-const ASN1_OCTET_STRING* partition_of_list(const RevocationList& list) {
-  const int at = X509_CRL_get_ext_by_NID(list.get(), NID_issuing_distribution_point, -1);
-  return at < 0 ? nullptr : X509_EXTENSION_get_data(X509_CRL_get_ext(list.get(), at));
-}
-
-bool is_later_list(const RevocationList& list, const RevocationList& other) {
-  const auto number_of = [](const RevocationList& each) {
-    return std::unique_ptr<ASN1_INTEGER, decltype(&ASN1_INTEGER_free)>(
-        static_cast<ASN1_INTEGER*>(
-            X509_CRL_get_ext_d2i(each.get(), NID_crl_number, nullptr, nullptr)),
-        ASN1_INTEGER_free);
-  };
-  const auto number = number_of(list), others = number_of(other);
-  if (number && others) return ASN1_INTEGER_cmp(number.get(), others.get()) > 0;
-  return ASN1_TIME_compare(X509_CRL_get0_lastUpdate(list.get()),
-                           X509_CRL_get0_lastUpdate(other.get())) > 0;
-}
-
-bool releases_hold(const RevocationList& list, const RevocationList& holding, X509* certificate) {
-  if (!is_later_list(list, holding) ||
-      X509_cmp_current_time(X509_CRL_get0_lastUpdate(list.get())) >= 0)
-    return false;
-  const int found = X509_CRL_get0_by_cert(list.get(), nullptr, certificate);
-  if (is_delta_list(list)) return found == kRemovedFromList;
-  const ASN1_OCTET_STRING *part = partition_of_list(list), *held = partition_of_list(holding);
-  return found == kNotOnList && (!part || (held && ASN1_OCTET_STRING_cmp(part, held) == 0));
-}
-
-std::vector<std::string> distribution_points_of(const X509* certificate) {
+std::vector<std::string> distribution_points_of(const X509* certificate, int extension) {
   const std::unique_ptr<CRL_DIST_POINTS, decltype(&CRL_DIST_POINTS_free)> points(
-      static_cast<CRL_DIST_POINTS*>(
-          X509_get_ext_d2i(certificate, NID_crl_distribution_points, nullptr, nullptr)),
+      static_cast<CRL_DIST_POINTS*>(X509_get_ext_d2i(certificate, extension, nullptr, nullptr)),
       CRL_DIST_POINTS_free);
   std::vector<std::string> urls;
   for (int point = 0; point < sk_DIST_POINT_num(points.get()); ++point) {
@@ -236,58 +246,64 @@ std::vector<std::string> distribution_points_of(const X509* certificate) {
   return urls;
 }
 
-}  // namespace
+using ListsByFile = std::map<std::string, RevocationLists>;
 
-SetupResult<std::vector<RevocationList>> read_revocation_lists(
-    const std::vector<std::string>& directories, std::vector<std::string>& warnings) {
-  using ByFile = std::map<std::string, std::vector<RevocationList>>;
-  static std::mutex mutex;
-  static std::map<std::string, ByFile> last_read;  // By directory.
-  const std::lock_guard lock(mutex);
-  std::vector<RevocationList> lists;
-  for (const std::string& directory : directories) {
-    const auto files = files_in(directory);
-    if (!files) return files.error();
-    ByFile earlier = std::exchange(last_read[directory], {});
-    for (const std::string& file : *files) {
-      const FoundLists found = read_list_file(file);
-      const auto& kept = last_read[directory][file] = found ? *found : earlier[file];
-      lists.insert(lists.end(), kept.begin(), kept.end());
-      if (found) continue;
-      warnings.push_back("cannot use the revocation list " + found.error().reason +
-                         (kept.empty() ? "" : "; its earlier content remains in use"));
-    }
+ListsByFile read_list_files(const std::vector<std::string>& files, ListsByFile earlier,
+                            std::vector<std::string>& warnings) {
+  ListsByFile lists;
+  for (const std::string& file : files) {
+    const FoundLists found = read_list_file(file);
+    const RevocationLists& kept = lists[file] = found ? *found : earlier[file];
+    if (found) continue;
+    warnings.push_back("cannot use the revocation list " + found.error().reason +
+                       (kept.empty() ? "" : "; its earlier content remains in use"));
   }
   return lists;
 }
 
-bool is_delta_list(const RevocationList& list) {
-  return X509_CRL_get_ext_by_NID(list.get(), NID_delta_crl, -1) >= 0;
+}  // namespace
+
+SetupResult<RevocationLists> read_list_file(const std::string& file) {
+  const auto objects = read_der_objects(file, PEM_STRING_X509_CRL);
+  if (!objects) return objects.error();
+  FoundLists lists = decode_lists(*objects);
+  if (!lists) return SetupError{file + ": " + lists.error().reason};
+  return lists;
 }
 
-bool is_revoked(X509* certificate, const X509* issuer, const std::vector<RevocationList>& lists) {
-  const auto is_of_issuer = [&](const RevocationList& list) {
-    return X509_NAME_cmp(X509_CRL_get_issuer(list.get()), X509_get_issuer_name(certificate)) == 0 &&
-           (!issuer || X509_CRL_verify(list.get(), X509_get0_pubkey(issuer)) == 1);
-  };
-  for (const RevocationList& list : lists) {
-    X509_REVOKED* entry = nullptr;
-    if (X509_CRL_get0_by_cert(list.get(), &entry, certificate) != kOnList || !is_of_issuer(list))
-      continue;
-    const auto releases = [&](const RevocationList& other) {
-      return releases_hold(other, list, certificate) && is_of_issuer(other);
-    };
-    if (!issuer || !is_hold(entry) || std::ranges::none_of(lists, releases)) return true;
+SetupResult<RevocationLists> read_revocation_lists(const std::vector<std::string>& directories,
+                                                   std::vector<std::string>& warnings) {
+  static std::mutex mutex;
+  static std::map<std::string, ListsByFile> last_read;  // By directory.
+  const std::lock_guard lock(mutex);
+  RevocationLists lists;
+  for (const std::string& directory : directories) {
+    if (const auto files = files_in(directory)) {
+      last_read[directory] = read_list_files(*files, std::move(last_read[directory]), warnings);
+    } else if (last_read.contains(directory)) {
+      warnings.push_back(files.error().reason + "; its earlier content remains in use");
+    } else {
+      return files.error();
+    }
+    for (const auto& [file, kept] : last_read[directory])
+      lists.insert(lists.end(), kept.begin(), kept.end());
   }
-  return false;
+  return lists;
 }
 
-std::vector<RevocationList> download_revocation_lists(const X509* certificate,
-                                                      std::chrono::milliseconds timeout) {
-  std::vector<RevocationList> lists;
-  for (const std::string& url : distribution_points_of(certificate)) {
-    for (RevocationList& list : ListDownloads::of_process().get(url, timeout))
-      lists.push_back(std::move(list));
+RevocationLists download_revocation_lists(const std::vector<IssuedCertificate>& certificates,
+                                          std::chrono::milliseconds timeout) {
+  // All downloads start before the first wait, so the waits overlap.
+  std::vector<ListDownload> downloads;
+  for (const auto& [certificate, issuers] : certificates) {
+    for (const int extension : {NID_crl_distribution_points, NID_freshest_crl}) {
+      for (const std::string& url : distribution_points_of(certificate, extension))
+        downloads.push_back(ListDownloads::of_process().renew(url, issuers, timeout));
+    }
+  }
+  RevocationLists lists;
+  for (const ListDownload& download : downloads) {
+    for (auto& list : download.await_lists()) lists.push_back(std::move(list));
   }
   return lists;
 }

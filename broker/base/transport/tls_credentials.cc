@@ -3,6 +3,7 @@
 #include <sys/stat.h>
 
 #include "broker/base/transport/der_files.h"
+#include "broker/base/transport/peer_verifier.h"
 
 namespace coney {
 
@@ -31,7 +32,14 @@ TlsReloadResult TlsCredentials::reload_if_changed() {
   if (files == files_) return {};
   files_ = files;
   SetupResult<std::shared_ptr<const TlsContext>> context = TlsContext::load(options_);
-  if (!context) return {TlsReload::kFailed, context.error().reason};
+  if (!context) {
+    // A fault in the server's own files must not delay a revocation.
+    std::string reason = context.error().reason;
+    for (const std::string& warning :
+         reload_peer_rules(current()->native(), options_.ca_certificate_file))
+      reason.append("; ").append(warning);
+    return {TlsReload::kFailed, std::move(reason)};
+  }
   std::lock_guard lock(mutex_);
   current_ = std::move(*context);
   return {TlsReload::kReloaded, {}};
