@@ -38,6 +38,12 @@ def members(container):
     return len(status["disk_nodes"]), len(status["running_nodes"])
 
 
+def replicas_of_queues(container):
+    """For each queue, the ordinals of the pods that have a replica."""
+    queues = json.loads(container.does("rabbitmqctl", "-q", "list_queues", "members", "--formatter", "json"))
+    return [sorted(int(re.search(r"-(\d+)\.", node)[1]) for node in queue["members"] or []) for queue in queues]
+
+
 def leave_message(container):
     with channel_from(places_of([container]), 0) as channel:
         channel.confirm_delivery()
@@ -63,8 +69,9 @@ def operator_manifests(replicas):
     return list(yaml.safe_load_all(text.replace("REPLICAS", str(replicas))))
 
 
-def chart_manifests(replicas):
-    words = ["helm", "template", "orders", CHART, "--namespace", NAMESPACE, "--set", f"replicas={replicas}"]
+def chart_manifests(replicas, *values):
+    words = ["helm", "template", "orders", CHART, "--namespace", NAMESPACE,
+             "--set", ",".join([f"replicas={replicas}", *values])]
     rendered = subprocess.run(words, check=True, capture_output=True, text=True).stdout
     keys = {"username": "admin", "password": "password", "cookie": "a-cookie-for-the-pods-of-this-test"}
     return [*yaml.safe_load_all(rendered), {"kind": "Secret", "metadata": {"name": "coney"}, "stringData": keys}]
@@ -119,6 +126,54 @@ def chart():
     subprocess.run(["helm", "lint", "--strict", CHART], check=True, capture_output=True)
     with cleared():
         operate(chart_manifests)
+
+
+@check("with the chart's zones, every queue has a replica in each zone")
+def chart_zones():
+    zones = ["east", "east", "west", "west", "north"]
+    with cleared():
+        cluster = StatefulSet(engine)
+        cluster.labels = {ordinal: {"topology.kubernetes.io/zone": zone} for ordinal, zone in enumerate(zones)}
+        cluster.apply(chart_manifests(len(zones), "zones.enabled=true"))
+        first = cluster.pods[0]
+        until("five nodes", lambda: members(first) == (5, 5))
+        with channel_from(places_of([first]), 0) as channel:
+            for number, kind in enumerate(["quorum", "stream"] * 4):
+                channel.queue_declare(f"{kind}-{number}", durable=True, arguments={"x-queue-type": kind})
+        placed = [sorted(zones[ordinal] for ordinal in ordinals) for ordinals in replicas_of_queues(first)]
+        expect(placed, [["east", "north", "west"]] * 8)
+
+
+@check("the chart restores a backup into one cluster, and a pod that loses its volume later joins that cluster")
+def chart_restore():
+    backups = engine.new_directory(999)
+    with cleared():
+        cluster = StatefulSet(engine)
+        cluster.apply(chart_manifests(3))
+        leave_message(cluster.pods[1])
+        with channel_from(places_of([cluster.pods[0]]), 0) as channel:
+            channel.confirm_delivery()
+            channel.queue_declare("orders", durable=True, arguments={"x-queue-type": "quorum"})
+            channel.basic_publish("", "orders", b"before", PERSISTENT)
+        cluster.pods[0].does("coneyctl", "backup", "--cluster", "/var/lib/rabbitmq/monday")
+        image.run("cp", "--archive", cluster.claims["data", 0] / "monday", backups)
+    with cleared():
+        cluster = StatefulSet(engine)
+        cluster.shared_claims["backups"] = backups
+        cluster.apply(chart_manifests(3, "restore.claimName=backups", "restore.path=monday"))
+        pods = cluster.pods
+        until("three replicas", lambda: [0, 1, 2] in replicas_of_queues(pods[0]))
+        expect_message(pods[2])
+        with channel_from(places_of([pods[1]]), 0) as channel:
+            channel.confirm_delivery()
+            channel.basic_publish("", "orders", b"after", PERSISTENT)
+        cluster.delete(0)
+        cluster.delete_volumes(0)
+        cluster.create(0)
+        cluster.await_ready(0)
+        expect(members(pods[0]), (3, 3))
+        with channel_from(places_of([pods[0]]), 0) as channel:
+            expect([channel.basic_get("orders")[2] for _ in range(3)], [b"before", b"after", None])
 
 
 @check("the services of the Compose file form one cluster, as user 999")

@@ -61,10 +61,11 @@ class Engine:
 
 
 class Container:
-    """`mounts` maps paths in the container to files or directories. `command` replaces the image's entry point."""
+    """`mounts` maps paths in the container to files or directories. `command` replaces the image's entry point,
+    and `arguments` replace the image's command."""
 
     def __init__(self, engine: Engine, place: Place, environment: dict[str, str], mounts: dict[str, pathlib.Path],
-                 user: int = 0, command: list[str] | None = None) -> None:
+                 user: int = 0, command: list[str] | None = None, arguments: list[str] | None = None) -> None:
         image = engine.image
         self.place, self.user = place, user
         self.environment = ["/usr/bin/env", "-i", *map("=".join, {**image.environment, **environment}.items())]
@@ -79,7 +80,7 @@ class Container:
                       ["mount", "--bind", source, target]]
         steps += [["mount", "-o", "remount,bind,ro", root],
                   ["exec", "chroot", f"--userspec={user}:{user}", root, *self.environment,
-                   *(command or image.entry_point + image.command)]]
+                   *(command or image.entry_point), *(arguments or ([] if command else image.command))]]
         script = "\n".join(shlex.join(map(str, step)) for step in steps)
         with self.log.open("wb") as log:
             self.process = subprocess.Popen(

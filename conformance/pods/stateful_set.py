@@ -19,6 +19,8 @@ class StatefulSet:
         self.engine = engine
         self.pods: dict[int, Container] = {}
         self.claims: dict[tuple[str, int], pathlib.Path] = {}
+        self.shared_claims: dict[str, pathlib.Path] = {}
+        self.labels: dict[int, dict[str, str]] = {}  # Kubernetes copies these from the pod's machine.
 
     def apply(self, manifests: list[dict]) -> None:
         """Starts the pods that are missing, all at once. Running pods keep their configuration."""
@@ -39,6 +41,8 @@ class StatefulSet:
         name = f"{self.name}-{ordinal}"
         short = f"{name}.{self.spec['serviceName']}.{NAMESPACE}"
         place = self.engine.add_place(name, short, f"{short}.svc.cluster.local")
+        fields = {"metadata.name": name, "metadata.namespace": NAMESPACE,
+                  **{f"metadata.labels['{key}']": value for key, value in self.labels.get(ordinal, {}).items()}}
         volumes = {each["name"]: self._volume(each) for each in self.pod_spec["volumes"]}
         for claim in (each["metadata"]["name"] for each in self.spec["volumeClaimTemplates"]):
             volumes[claim] = self.claims.setdefault((claim, ordinal), self.engine.new_directory(self.user))
@@ -46,13 +50,13 @@ class StatefulSet:
         def start(spec: dict) -> Container:
             mounts = {each["mountPath"]: volumes[each["name"]] / each.get("subPath", "")
                       for each in spec["volumeMounts"]}
-            return Container(self.engine, place, self._environment(spec, name), mounts, self.user, spec.get("command"))
+            return Container(self.engine, place, self._environment(spec, fields), mounts, self.user,
+                             spec.get("command"), spec.get("args"))
 
         for spec in self.pod_spec.get("initContainers", []):
             container = start(spec)
             assert container.process.wait(PATIENCE) == 0, container.log.read_text()
         self.pods[ordinal] = start(self.main)
-        self.pods[ordinal].await_broker()
 
     def delete(self, ordinal: int, by_force: bool = False) -> None:
         pod = self.pods[ordinal]
@@ -67,6 +71,7 @@ class StatefulSet:
 
     def await_ready(self, ordinal: int) -> None:
         pod = self.pods[ordinal]
+        pod.await_broker()
         for name in ("startupProbe", "readinessProbe"):
             if probe := self.main.get(name):
                 try:
@@ -80,6 +85,8 @@ class StatefulSet:
     def _volume(self, spec: dict) -> pathlib.Path:
         if "emptyDir" in spec:
             return self.engine.new_directory(self.user)
+        if "persistentVolumeClaim" in spec:
+            return self.shared_claims[spec["persistentVolumeClaim"]["claimName"]]
         directory = self.engine.new_directory()
         files = (self._data("Secret", spec["secret"]["secretName"]) if "secret" in spec
                  else self._data("ConfigMap", spec["configMap"]["name"]))
@@ -87,12 +94,12 @@ class StatefulSet:
             (directory / name).write_text(text)
         return directory
 
-    def _environment(self, spec: dict, pod: str) -> dict[str, str]:
+    def _environment(self, spec: dict, fields: dict[str, str]) -> dict[str, str]:
         values: dict[str, str] = {}
         for each in spec.get("env", []):
             source = each.get("valueFrom", {})
             if "fieldRef" in source:
-                value = {"metadata.name": pod, "metadata.namespace": NAMESPACE}[source["fieldRef"]["fieldPath"]]
+                value = fields[source["fieldRef"]["fieldPath"]]
             elif "secretKeyRef" in source:
                 value = self._data("Secret", source["secretKeyRef"]["name"])[source["secretKeyRef"]["key"]]
             else:
