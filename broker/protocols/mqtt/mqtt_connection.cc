@@ -181,13 +181,11 @@ bool MqttConnection::is_fresh(Shard::Clock::duration within) {
 
 // The kernel dates only the last packet. If the client has given up, an early date breaks no
 // promise.
-std::optional<Shard::Clock::time_point> MqttConnection::arrival_in_pause(std::uint8_t qos) {
-  constexpr std::chrono::seconds kForBacklog{5};
-  const ShardConnections& all = shard().connections();
-  if (all.since_pause() > kForBacklog) return std::nullopt;
-  const Shard::Clock::duration delay = input_delay();
-  const bool has_given_up = qos != 0 && peer_has_ended(transport().fd());
-  return shard().now() - (has_given_up ? std::max(delay, all.recent_pause()) : delay);
+std::optional<Shard::Clock::time_point> MqttConnection::arrival_of_publish(std::uint8_t qos) {
+  if (!shard().is_in_cluster()) return std::nullopt;
+  const Shard::Clock::duration delay = input_delay(), pause = shard().connections().recent_pause();
+  const bool counts_pause = pause > delay && qos != 0 && peer_has_ended(transport().fd());
+  return shard().now() - (counts_pause ? pause : delay);
 }
 
 void MqttConnection::accept(bool session_present, std::string_view properties) {

@@ -38,8 +38,8 @@ class MqttConnection final : public ClientConnection {
   // Asks the socket whether the client still waits for CONNACK.
   Claimant claimant();
   std::chrono::milliseconds age_of_connect();
-  // When the present PUBLISH has arrived, if it may have waited while the node stood still.
-  std::optional<Shard::Clock::time_point> arrival_in_pause(std::uint8_t qos);
+  // When the present PUBLISH has arrived. A single node needs no date.
+  std::optional<Shard::Clock::time_point> arrival_of_publish(std::uint8_t qos);
   // The CONNECT has reached this machine within that time, and its client awaits the answer.
   bool is_fresh(Shard::Clock::duration within);
   void accept(bool session_present, std::string_view properties);

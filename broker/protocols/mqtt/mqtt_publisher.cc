@@ -216,7 +216,7 @@ void MqttPublisher::hold(const mqtt::Publish& publish, const ConvertedPublish& c
     held.awaits_store = false;
     route_stored();
   });
-  const auto came_at = session_.connection().arrival_in_pause(publish.qos);
+  const auto came_at = session_.connection().arrival_of_publish(publish.qos);
   session_.hold().with_retained(
       [topic = converted.topic(), message = held.message, stored, came_at](RetainedStore& store) {
         store.put(topic, message, stored, came_at);
