@@ -451,6 +451,10 @@ void Management::watch_certificates() {
       if (result.outcome == TlsReload::kFailed) {
         log::error(Category::kConnection, "cannot reload the {} certificates: {}", protocol,
                    result.reason);
+      } else if (result.outcome == TlsReload::kReloaded) {
+        const auto context = credentials->current();
+        for (const std::string& warning : context->warnings())
+          log::warning(Category::kConnection, "{}", warning);
       }
     }
     watch_certificates();
