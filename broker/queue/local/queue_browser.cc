@@ -89,7 +89,7 @@ bool QueueBrowser::stop_at_paged(LaneCursor& at, const PagedRange& range) {
 // Both: false when the slice ends in this lane.
 bool QueueBrowser::look_forward(LaneCursor& at) {
   MessageLane& lane = *at.lane;
-  // A copy has every message whose removal is not committed. Such a range ends the slice.
+  // A copy also has the ranges whose drop is not committed. Such a range ends the slice.
   QueueStorage* const storage = queue_.lanes().find_storage(at.level);
   const std::optional<PagedRange> dropped = purpose_ == Purpose::kCopy && storage
                                                 ? storage->dropped_at_or_behind(at.position)
