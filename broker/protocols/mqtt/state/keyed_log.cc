@@ -127,6 +127,7 @@ void KeyedLog::write_newest(const KeyedRecord& record, std::function<void(bool)>
               shard_.uptime()};
   write.is_late = waited >= kInputHeldUp;
   if (write.is_late) write.since -= std::min(waited, write.since);
+  write.began = clock_.read(write.since);
   if (write.needs_stamp && is_loaded_)
     write.known_end = write.is_late ? end_at(write.since) : index_.end();
   add(std::move(write));
@@ -140,27 +141,22 @@ QueuePosition KeyedLog::end_at(std::uint64_t uptime) const {
   return std::min(known, index_.end());
 }
 
-// A write that was held up yields to another node's write that this node had not read then, and
-// that may have begun later. So a stamp has the latest time at which its write can have begun, and
-// a write that was held up counts from the earliest. After a jump of the clock, that is unknown.
+// A write that was held up yields to another node's write that this node had not read then, unless
+// a leader's clock shows that the other write began no later.
 void KeyedLog::stamp(Write& write) {
-  constexpr std::uint64_t kSmallError = 5000;  // Milliseconds.
   if (!std::exchange(write.needs_stamp, false)) return;
   const KeyedRecord record = KeyedRecord::decode(*write.message).value();
-  const KeyVersion as_of_then{
-      write.known_end, clock_.has_jumped_since(write.since) ? 0 : clock_.earliest_at(write.since)};
-  const auto rival = index_.entries().find(record.key);
-  write.is_overtaken =
-      (write.is_late || shard_.uptime() >= write.since + kWriteHeldUp) &&
-      rival != index_.entries().end() && rival->second.version > as_of_then &&
-      rival->second.version.nonce > as_of_then.nonce &&
-      !std::binary_search(own_stamps_.begin(), own_stamps_.end(), rival->second.version);
-  // Small errors of the estimate must not reorder this node's writes.
-  const std::uint64_t began_by = clock_.latest_at(write.since);
-  if (began_by > last_time_ || began_by + kSmallError < last_time_) last_time_ = began_by;
-  last_stamp_ = std::max(last_stamp_, KeyVersion{index_.end(), last_time_});
+  const LeadersClock::Reading began = clock_.read(write.since);
+  if (const auto found = index_.entries().find(record.key); found != index_.entries().end()) {
+    const KeyVersion rival = found->second.version;
+    write.is_overtaken = (write.is_late || shard_.uptime() >= write.since + kWriteHeldUp) &&
+                         rival.epoch >= write.known_end && !write.began.follows(rival.nonce) &&
+                         !began.follows(rival.nonce) &&
+                         !std::binary_search(own_stamps_.begin(), own_stamps_.end(), rival);
+  }
+  last_stamp_ = std::max(last_stamp_, KeyVersion{index_.end(), began.stamp()});
   if (own_stamps_.empty() || own_stamps_.back() < last_stamp_) own_stamps_.push_back(last_stamp_);
-  write.message = record.encode(write.is_overtaken ? as_of_then : last_stamp_);
+  write.message = record.encode(write.is_overtaken ? KeyVersion{write.known_end, 0} : last_stamp_);
 }
 
 void KeyedLog::set_write_bytes(std::uint64_t bytes) {
@@ -253,7 +249,10 @@ void KeyedLog::begin_round() {
   const bool has_earlier_writes = round_->writes < std::min(writable, writes_before_readers_);
   if (!has_earlier_writes) round_->readers = std::exchange(readers_, {});
   const auto leaves_mark = [](const Reader& each) { return each.reading.leaves_mark; };
-  round_->marks = std::ranges::any_of(round_->readers, leaves_mark) ? 1 : 0;
+  round_->clock_source = clock_.source();
+  const bool marks_clock = round_->waiting != 0 && writes_[round_->writes].needs_stamp &&
+                           marked_source_ != clock_.source();
+  round_->marks = marks_clock || std::ranges::any_of(round_->readers, leaves_mark) ? 1 : 0;
   writes_before_readers_ -= std::min(writes_before_readers_, round_->writes);
   round_->creates = std::exchange(readers_create_, false) || writable != 0;
   use_queue();
@@ -408,6 +407,8 @@ void KeyedLog::replace_index(KeyedIndex rebuilt) {
   is_loaded_ = true;
   first_live_epoch_ = index_.next_epoch();
   loaded_at_ = shard_.uptime();
+  // What the first reading finds may have any age, so no write that has waited yields to it.
+  if (old.end() == 0) earlier_ends_.fill({loaded_at_, index_.end()});
   last_stamp_ = std::min(last_stamp_, KeyVersion{index_.end(), last_stamp_.nonce});
   while (!own_stamps_.empty() && own_stamps_.back() > last_stamp_) own_stamps_.pop_back();
   ++rebuilds_;
@@ -428,7 +429,9 @@ void KeyedLog::end_round(bool has_read) {
   const std::shared_ptr<Round> round = round_;
   has_failed_write_ = has_failed_write_ || (!has_read && round->writes + round->waiting != 0);
   has_failed_round_ = !has_read;
-  for (std::size_t n = 0; has_read && n != round->waiting; ++n) stamp(writes_[round->writes + n]);
+  if (has_read && round->marks != 0) marked_source_ = round->clock_source;
+  const bool stamps = has_read && marked_source_ == clock_.source();
+  for (std::size_t n = 0; stamps && n != round->waiting; ++n) stamp(writes_[round->writes + n]);
   // What the callers ask for now goes into one round.
   for (round->writes = has_read ? round->writes : 0; round->writes != 0;) {
     --round->writes;

@@ -97,7 +97,8 @@ class KeyedLog : public std::enable_shared_from_this<KeyedLog> {
     std::uint64_t since = 0;               // An uptime.
     QueuePosition known_end = UINT64_MAX;  // Of the log at that time.
     bool is_overtaken = false;
-    bool is_late = false;  // It has waited in a socket.
+    bool is_late = false;           // It has waited in a socket.
+    LeadersClock::Reading began{};  // By the leader of that time.
   };
   struct Reader {
     std::function<void(bool)> then;
@@ -113,6 +114,7 @@ class KeyedLog : public std::enable_shared_from_this<KeyedLog> {
     bool creates = false;
     QueuePosition end_before = 0;
     std::uint64_t began_at = 0, browsed_at = 0;
+    std::optional<std::uint64_t> clock_source{};  // When the round began.
     QueueId queue{};
     std::unique_ptr<KeyedIndex> rebuilt{};
   };
@@ -164,9 +166,11 @@ class KeyedLog : public std::enable_shared_from_this<KeyedLog> {
   std::optional<std::uint64_t> leaders_wall_clock_;  // Its time minus this shard's uptime.
   KeyVersion last_stamp_;
   // The uptime and the log's end at the last ticks, and this node's stamps since. Both ascend.
-  std::array<std::pair<std::uint64_t, QueuePosition>, 4> earlier_ends_{};
+  std::array<std::pair<std::uint64_t, QueuePosition>, 32> earlier_ends_{};
   Fifo<KeyVersion> own_stamps_;
-  std::uint64_t last_time_ = 0;
+  // A mark precedes the first stamp by each leader's clock. So a stamp by an earlier leader's clock
+  // has a lower epoch, however late it reaches the log.
+  std::optional<std::uint64_t> marked_source_;
 
   // The last chunks that fetch() has read, until a tick.
   std::vector<std::vector<BrowsedMessage>> fetched_;

@@ -13,6 +13,19 @@ namespace coney {
 
 class LeadersClock {
  public:
+  // The bounds of one leader's clock at one moment.
+  struct Reading {
+    std::uint16_t clock = 0;  // It tells the leaders' clocks apart.
+    std::uint64_t earliest = 0, latest = 0;
+
+    // The stamps of one clock have the order of their times.
+    std::uint64_t stamp() const { return latest << 16 | clock; }
+    // The stamp is of the same clock, and of an earlier or nearly the same time.
+    bool follows(std::uint64_t stamp) const {
+      return static_cast<std::uint16_t>(stamp) == clock && stamp >> 16 <= earliest + kTolerance;
+    }
+  };
+
   // Until a leader answers, and so on a single node, the clock shows `origin` at uptime 0.
   explicit LeadersClock(std::uint64_t origin) : lowest_origin_(origin), highest_origin_(origin) {}
 
@@ -20,8 +33,6 @@ class LeadersClock {
   // the same, any difference from the bounds is drift, and a slow answer does not widen them.
   void note(std::uint64_t source, std::uint64_t time, std::uint64_t asked_at,
             std::uint64_t answered_at) {
-    constexpr std::uint64_t kTolerance = 48;
-    constexpr std::uint64_t kPerDrift = 32;  // The two clocks may drift apart by three percent.
     assert(asked_at <= answered_at && answered_at_ <= answered_at);
     if (source != source_.value_or(source) &&
         (time > latest_at(answered_at) + kTolerance || time + kTolerance < earliest_at(asked_at)))
@@ -45,8 +56,19 @@ class LeadersClock {
   std::uint64_t earliest_at(std::uint64_t uptime) const { return lowest_origin_ + uptime; }
   std::uint64_t latest_at(std::uint64_t uptime) const { return highest_origin_ + uptime; }
   bool has_jumped_since(std::uint64_t uptime) const { return jumped_at_ >= uptime; }
+  std::optional<std::uint64_t> source() const { return source_; }
+  // The bounds are wider the further that uptime is from the last answer.
+  Reading read(std::uint64_t uptime) const {
+    const std::uint64_t drift =
+        (std::max(uptime, answered_at_) - std::min(uptime, answered_at_)) / kPerDrift;
+    return {static_cast<std::uint16_t>(source_.value_or(0)), earliest_at(uptime) - drift,
+            latest_at(uptime) + drift};
+  }
 
  private:
+  static constexpr std::uint64_t kTolerance = 48;
+  static constexpr std::uint64_t kPerDrift = 32;  // Two clocks may drift apart by three percent.
+
   std::uint64_t lowest_origin_, highest_origin_;
   std::uint64_t answered_at_ = 0;
   std::optional<std::uint64_t> source_, jumped_at_;

@@ -52,6 +52,24 @@ TEST(LeadersClock, AnEarlierAnswerYieldsToOneThatContradictsIt) {
   EXPECT_EQ(clock.earliest_at(1010), 50'500U);
 }
 
+TEST(LeadersClock, AReadingFollowsOnlyEarlierStampsOfItsOwnClock) {
+  LeadersClock clock(0);
+  clock.note(1, 50'100, 100, 100);
+  const LeadersClock::Reading reading = clock.read(200);
+  EXPECT_TRUE(reading.follows(clock.read(100).stamp()));
+  EXPECT_TRUE(reading.follows(clock.read(210).stamp()));
+  EXPECT_FALSE(reading.follows(clock.read(300).stamp()));
+  clock.note(2, 10'000, 1000, 1000);
+  EXPECT_FALSE(reading.follows(clock.read(1000).stamp()));
+}
+
+TEST(LeadersClock, AReadingLongAfterTheLastAnswerAllowsForDrift) {
+  LeadersClock clock(0);
+  clock.note(1, 50'000, 0, 0);
+  EXPECT_LE(clock.read(100'000).earliest, 148'000U);
+  EXPECT_GE(clock.read(100'000).latest, 152'000U);
+}
+
 TEST(LeadersClock, DriftIsNoJump) {
   LeadersClock clock(0);
   clock.note(1, 50'100, 100, 100);
