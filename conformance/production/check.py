@@ -23,7 +23,17 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 from conformance.broker import Broker, free_port
 from conformance.certificates import certificate, revocation_list, tls_settings
 from conformance.checks import check, expect, run_all
-from conformance.production.issuers import COMPROMISE, DELTA, HOLD, ONLY_LEAVES, REMOVE, UNKNOWN, Holder, partition
+from conformance.production.issuers import (
+    COMPROMISE,
+    DELTA,
+    DELTA_OF_LATER_BASE,
+    HOLD,
+    ONLY_LEAVES,
+    REMOVE,
+    UNKNOWN,
+    Holder,
+    partition,
+)
 from conformance.waiting import PATIENCE, until
 
 
@@ -153,6 +163,18 @@ def holds():
             expect(ca.admitted_holders(clients), list(released))
 
 
+@check("best_effort admits a client whose hold in an expired list is released, or that only a namesake has revoked")
+def lenient_lists():
+    with authority() as ca:
+        root, renamed = ca.another_root("root"), ca.another_root("renamed")
+        clients = {"released": root.leaf(), "of a namesake": renamed.leaf(), "revoked": root.leaf()}
+        ca.publish("expired", root.list(1, 5, [(clients["released"], HOLD), (clients["revoked"], COMPROMISE)], lasts=1))
+        ca.publish("delta", root.list(2, 1, [(clients["released"], REMOVE)], [DELTA]))
+        ca.publish("namesake", Holder(ca.folder, "renamed").list(1, 1, [(clients["of a namesake"], COMPROMISE)]))
+        with Broker(settings=ca.checking_lists("best_effort")):
+            expect(ca.admitted_holders(clients), ["released", "of a namesake"])
+
+
 @check("lists count across an authority's change of key, in cacertfile, and for a self-signed client")
 def signers_of_lists():
     with authority() as ca:
@@ -199,7 +221,7 @@ def failed_reloads():
             expect(ca.admitted_holders(clients), ["valid"])
 
 
-@check("an older list, a forged list or a lone delta list does not replace a download")
+@check("an older list, a forged list or a delta list with a missing base does not replace a download")
 def wrong_downloads():
     with authority() as ca:
         server = serve_files(ca.store)
@@ -210,11 +232,15 @@ def wrong_downloads():
         clients["freshest"] = root.leaf(f"freshestCRL=URI:{url}/freshest")
         for name, client in clients.items():  # An expired list is renewed after ten seconds instead of a minute.
             ca.publish(name, root.list(2, 5, [(client, HOLD)], lasts=1))
+        earlier, later = (root.leaf(f"freshestCRL=URI:{url}/rolled") for _ in range(2))
+        clients["in an earlier delta"] = earlier
+        ca.publish("rolled", root.list(2, 5, [(earlier, COMPROMISE)], [DELTA], lasts=1))
         with Broker(settings=[*ca.settings, "ssl_options.crl_check = best_effort",
                               "ssl_options.crl_sources.1 = http"]) as broker:
             until("the downloads", lambda: not ca.admitted_holders(clients), 0.2)
             for name, content in (wrong | {"renewed": root.list(3, 1)}).items():
                 ca.publish(name, content)
+            ca.publish("rolled", root.list(4, 1, [(later, COMPROMISE)], [DELTA_OF_LATER_BASE]))
 
             def has_renewed():
                 admitted = ca.admitted_holders(clients)
@@ -222,6 +248,7 @@ def wrong_downloads():
                 return "renewed" in admitted and all(f"{url}/{name}: " in broker.log.read_text() for name in wrong)
 
             until("the renewals", has_renewed, 0.5, PATIENCE + 10)
+            until("the next delta list", lambda: not ca.admitted_holders({"later": later}), 0.2)
             expect(ca.admitted_holders(clients), ["renewed"])
         server.shutdown()
 

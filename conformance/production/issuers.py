@@ -37,7 +37,7 @@ def partition(name):
     return extension(28, sequence(der(0xA0, der(0xA0, der(0x86, f"urn:{name}".encode())))))
 
 
-DELTA = extension(27, integer(1))
+DELTA, DELTA_OF_LATER_BASE = (extension(27, integer(base)) for base in (1, 3))
 ONLY_LEAVES = extension(28, sequence(der(0x81, b"\xff")))
 UNKNOWN = extension(127, der(5))
 ECDSA_WITH_SHA256 = sequence(der(6, bytes.fromhex("2a8648ce3d040302")))

@@ -43,24 +43,12 @@ int outcome_of(X509_STORE_CTX* verification) {
   return error == X509_V_OK ? X509_V_ERR_UNSPECIFIED : error;
 }
 
-// is_revoked() has the last word on holds, because OpenSSL misses a delta's release of a hold.
-bool is_released_hold(X509_STORE_CTX* verification) {
-  X509_REVOKED* entry = nullptr;
-  return X509_STORE_CTX_get_error(verification) == X509_V_ERR_CERT_REVOKED &&
-         X509_CRL_get0_by_cert(X509_STORE_CTX_get0_current_crl(verification), &entry,
-                               X509_STORE_CTX_get_current_cert(verification)) != 0 &&
-         is_hold_entry(entry);
-}
-
-// These two are for a chain that is valid apart from revocation.
-int excuse_root(int is_valid, X509_STORE_CTX* verification) {
-  return is_valid || is_released_hold(verification) ||
+// This is for a chain that is valid apart from its lists. A root needs no list, and is_revoked()
+// has the last word on the entries, because OpenSSL misses a delta's release of a hold.
+int excuse_root_and_entries(int is_valid, X509_STORE_CTX* verification) {
+  return is_valid || X509_STORE_CTX_get_error(verification) == X509_V_ERR_CERT_REVOKED ||
          X509_STORE_CTX_get_error_depth(verification) + 1 ==
              sk_X509_num(X509_STORE_CTX_get0_chain(verification));
-}
-int excuse_lists(int is_valid, X509_STORE_CTX* verification) {
-  return excuse_root(is_valid, verification) ||
-         X509_STORE_CTX_get_error(verification) != X509_V_ERR_CERT_REVOKED;
 }
 
 // Looks in the verified chain above the certificate at `depth`, and among the context's
@@ -167,6 +155,7 @@ struct PeerVerifier {
     for (const auto& [certificate, issuers] : checked) {
       if (is_revoked(certificate, issuers, all)) return X509_V_ERR_CERT_REVOKED;
     }
+    if (rules.revocation == PeerRules::Revocation::kBestEffort) return X509_V_OK;
     // OpenSSL would take a delta for a complete list.
     std::erase_if(all, [](const auto& list) { return list->is_delta(); });
     for (const IssuedCertificate& each : checked) {
@@ -190,8 +179,7 @@ struct PeerVerifier {
     if (anchors) X509_STORE_CTX_set0_trusted_stack(again.get(), anchors);
     for (const auto& list : all) sk_X509_CRL_push(stack, list->native());
     X509_STORE_CTX_set0_crls(again.get(), stack);
-    X509_STORE_CTX_set_verify_cb(again.get(),
-                                 rules.revocation == kBestEffort ? excuse_lists : excuse_root);
+    X509_STORE_CTX_set_verify_cb(again.get(), excuse_root_and_entries);
     const int error = outcome_of(again.get());
     sk_X509_CRL_free(stack);
     return error;
@@ -266,8 +254,14 @@ class ReloadableVerifier {
   ReloadableVerifier(PeerRules rules, RevocationLists of_authorities)
       : rules_(std::move(rules)), of_authorities_(std::move(of_authorities)) {}
 
-  // Returns the warnings. `lists` count in addition to those of the directories.
-  SetupResult<std::vector<std::string>> load(RevocationLists lists = {}) {
+  // Adds the lists that the file of the authorities has now. Without any, the last ones stay.
+  void read_authorities_again(const std::string& file) {
+    if (auto lists = read_list_file(file)) of_changed_authorities_ = std::move(*lists);
+  }
+
+  // Returns the warnings.
+  SetupResult<std::vector<std::string>> load() {
+    RevocationLists lists = of_changed_authorities_;
     std::vector<std::string> warnings;
     auto trusted = read_trust_store(rules_.trust_directory, warnings);
     if (!trusted) return trusted.error();
@@ -290,6 +284,7 @@ class ReloadableVerifier {
  private:
   const PeerRules rules_;
   const RevocationLists of_authorities_;
+  RevocationLists of_changed_authorities_;  // Only the reloading thread uses these.
   mutable std::mutex mutex_;
   std::shared_ptr<const PeerVerifier> current_;  // Is guarded by mutex_.
 };
@@ -334,8 +329,8 @@ std::vector<std::string> reload_peer_rules(SSL_CTX* context, const std::string& 
   auto* const verifier =
       static_cast<ReloadableVerifier*>(SSL_CTX_get_ex_data(context, verifier_slot()));
   if (!verifier) return {};
-  const auto lists = read_list_file(authority_file);  // Most such files have no list.
-  const auto warnings = verifier->load(lists ? *lists : RevocationLists());
+  verifier->read_authorities_again(authority_file);
+  const auto warnings = verifier->load();
   return warnings ? *warnings : std::vector{warnings.error().reason};
 }
 

@@ -68,7 +68,7 @@ SetupResult<std::vector<std::string>> fetch_der_lists(const std::string& url,
 
 struct DownloadedLists {
   RevocationLists latest;
-  // Earlier lists stay if the latest ones have another key or another partition.
+  // Earlier lists stay until one supersedes them. The newest come first.
   RevocationLists retained;
 
   RevocationLists all() const {
@@ -97,6 +97,8 @@ SetupResult<DownloadedLists> renew_lists(const DownloadedLists& cached, Revocati
     return std::ranges::any_of(
         found, [&](const auto& list) { return supersedes(*list, *earlier, issuers); });
   });
+  constexpr std::size_t kMostRetained = 16;  // Each new base of a delta list leaves one behind.
+  if (retained.size() > kMostRetained) retained.resize(kMostRetained);
   return DownloadedLists{std::move(found), std::move(retained)};
 }
 

@@ -58,15 +58,21 @@ bool is_understood(const RevocationList& list) {
   return !has_unknown_critical(X509_CRL_get0_extensions(list.native()));
 }
 
-// An authority may divide its certificates among several lists. Returns null for an undivided list.
-const ASN1_OCTET_STRING* partition_of_list(const RevocationList& list) {
-  const int at = X509_CRL_get_ext_by_NID(list.native(), NID_issuing_distribution_point, -1);
+const ASN1_OCTET_STRING* find_list_extension(const RevocationList& list, int kind) {
+  const int at = X509_CRL_get_ext_by_NID(list.native(), kind, -1);
   return at < 0 ? nullptr : X509_EXTENSION_get_data(X509_CRL_get_ext(list.native(), at));
 }
 
+// Whether `list` lacks this extension, which narrows a list, or `other` has the same one.
+bool is_no_narrower(const RevocationList& list, const RevocationList& other, int kind) {
+  const ASN1_OCTET_STRING* const own = find_list_extension(list, kind);
+  const ASN1_OCTET_STRING* const others = find_list_extension(other, kind);
+  return !own || (others && ASN1_OCTET_STRING_cmp(own, others) == 0);
+}
+
+// An authority may divide its certificates among several lists.
 bool covers_partition_of(const RevocationList& list, const RevocationList& other) {
-  const ASN1_OCTET_STRING *part = partition_of_list(list), *others = partition_of_list(other);
-  return !part || (others && ASN1_OCTET_STRING_cmp(part, others) == 0);
+  return is_no_narrower(list, other, NID_issuing_distribution_point);
 }
 
 bool covers_all_leaves(const RevocationList& list) {
@@ -162,10 +168,6 @@ bool is_signed_by_any(const RevocationList& list, const IssuerCertificates& issu
                              [&](const auto& issuer) { return list.is_signed_by(issuer.get()); });
 }
 
-bool is_hold_entry(const X509_REVOKED* entry) {
-  return verdict_of_entry(entry) == ListVerdict::kHeld;
-}
-
 bool is_as_recent(const RevocationList& list, const RevocationList& earlier) {
   if (list.is_delta() && !earlier.is_delta()) return false;
   const int by_date = compare_list_dates(list, earlier);
@@ -174,7 +176,8 @@ bool is_as_recent(const RevocationList& list, const RevocationList& earlier) {
 
 bool supersedes(const RevocationList& list, const RevocationList& earlier,
                 const IssuerCertificates& issuers) {
-  return is_as_recent(list, earlier) && covers_partition_of(list, earlier) &&
+  return is_as_recent(list, earlier) && !list.is_postdated() &&
+         is_no_narrower(list, earlier, NID_delta_crl) && covers_partition_of(list, earlier) &&
          have_same_signer(list, earlier, issuers);
 }
 
