@@ -23,6 +23,7 @@
 #include "broker/queue/stream/stream_machine.h"
 #include "broker/queue/stream/stream_storage.h"
 #include "broker/queue/stream/stream_trimmer.h"
+#include "broker/queue/stream/uncommitted_offsets.h"
 #include "broker/queue/stream/waiting_reads.h"
 
 namespace coney {
@@ -157,6 +158,7 @@ class StreamQueue final : public Queue, public StoredQueue, public CacheUser, pr
   WaitingReads reads_{*this};
   ConsumerGroups groups_;
   LateOffsets late_offsets_;
+  UncommittedOffsets uncommitted_offsets_;
   std::uint64_t groups_paused_until_ = 0;  // By QueueHost::uptime().
   std::size_t readers_ = 0;                // The subscriptions of StreamReaders.
   StoredShare stored_{host_.meter_of(record_->vhost)};

@@ -55,17 +55,24 @@ std::optional<QueueAnswer> StreamQueue::answer(const ClaimName& call, QueueCalle
 }
 
 std::optional<QueueAnswer> StreamQueue::answer(const StoreOffset& call, QueueCaller&& caller) {
-  if (!late_offsets_.admits(call, core_.tracking().find(Tracked::kOffset, call.name)))
+  const std::uint64_t term = replica_ ? replica_->raft_term() : 0;
+  uncommitted_offsets_.enter_term(term);
+  const auto before =
+      uncommitted_offsets_.newest_or(call.name, core_.tracking().find(Tracked::kOffset, call.name));
+  if (!late_offsets_.admits(call, before))
     return answer(QueryTracked{Tracked::kOffset, call.name}, std::move(caller));
   const TrackOperation operation{Tracked::kOffset, call.name, call.offset};
-  const QueueAnswer stored =
-      answer_with({.value = core_.tracking().find(Tracked::kOffset, call.name)});
+  const QueueAnswer stored = answer_with({.value = before});
   const auto then = [&host = host_, id = id_, stored, caller = std::move(caller)](bool is_durable) {
     host.answer(caller, id, is_durable ? stored : QueueAnswer{.status = QueueStatus::kNoLeader});
   };
   if (replica_) {
+    uncommitted_offsets_.add(call.name, call.offset);
     replica_->log(operation);
-    replica_->when_committed([then] { then(true); });
+    replica_->when_committed([this, name = call.name, term, then] {
+      uncommitted_offsets_.remove_oldest(name, term);
+      then(true);
+    });
     return std::nullopt;
   }
   publisher_.track(operation);

@@ -204,6 +204,19 @@ TEST_F(StreamCalls, IdsAndOffsetsOutlastTheLeader) {
   EXPECT_EQ(answer_at(3, kOffsetOfC).value, 1U);
 }
 
+TEST_F(StreamCalls, ADelayedOffsetDoesNotLowerOneThatIsNotCommittedYet) {
+  constexpr auto kDelayed = StoreOffset::Urgency::kDelayed;
+  answer_at(2, StoreOffset{"c", 10});
+  held_raft_.emplace();
+  call_stream(*node(3).queue, StoreOffset{"c", 30, kDelayed, 9000});
+  run();
+  call_stream(*node(2).queue, StoreOffset{"c", 20, kDelayed, 1000, 10});
+  run();
+  wire_ = *std::exchange(held_raft_, std::nullopt);
+  wait(1000);
+  EXPECT_EQ(answer_at(3, kOffsetOfC).value, 30U);
+}
+
 TEST_F(StreamCalls, ALeaderThatWasPausedTellsNoOldId) {
   send(1, named_run("a", 1));
   run();
