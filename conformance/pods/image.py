@@ -2,6 +2,7 @@
 
 import dataclasses
 import json
+import os
 import pathlib
 import shutil
 import subprocess
@@ -38,22 +39,34 @@ def copy_bare_system(release: str, root: pathlib.Path) -> None:
         shutil.copyfile(f"/{name}", root / name)
 
 
-def build(package: pathlib.Path, folder: pathlib.Path) -> Image:
+def write_context(package: pathlib.Path | None, context: pathlib.Path) -> None:
+    if package is None:
+        run("git", "clone", "--quiet", "--depth=1", ROOT.as_uri(), context)
+        return
+    shutil.copytree(ROOT / "packaging", context / "packaging")
+    shutil.copy(ROOT / ".dockerignore", context)
+    (context / "build/release").mkdir(parents=True)
+    shutil.copy(package, context / "build/release")
+
+
+def build(package: pathlib.Path | None, folder: pathlib.Path) -> Image:
+    """Without a package, the Dockerfile compiles a clone of the last commit."""
     def buildah(*words: str | pathlib.Path) -> str:
         return run("env", "BUILDAH_ISOLATION=chroot", "buildah", "--storage-driver=vfs", f"--root={folder}/storage",
                    f"--runroot={folder}/run", *words)
 
     context = folder / "context"
-    shutil.copytree(ROOT / "packaging", context / "packaging")
-    shutil.copy(ROOT / ".dockerignore", context)
-    (context / "build/release").mkdir(parents=True)
-    shutil.copy(package, context / "build/release")
+    write_context(package, context)
     copy_bare_system("bookworm", folder / "bare")
     base = buildah("from", "scratch")
     buildah("add", base, folder / "bare", "/")
     buildah("config", "--env", "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", base)
+    if authorities := os.environ.get("NODE_EXTRA_CA_CERTS"):  # Behind a proxy, npm needs them in the image too.
+        buildah("add", base, authorities, "/etc/proxy.pem")
+        buildah("config", "--env", "NODE_EXTRA_CA_CERTS=/etc/proxy.pem", base)
     buildah("commit", "--rm", base, "localhost/bare")
-    buildah("build", "--pull-never", "--build-arg=BASE=localhost/bare", "--build-arg=PACKAGE=prebuilt", "--tag=coney",
+    stage = ["--build-arg=PACKAGE=prebuilt"] if package else []
+    buildah("build", "--pull-never", "--build-arg=BASE=localhost/bare", *stage, "--tag=coney",
             "--file", context / "packaging/Dockerfile", context)
 
     root = pathlib.Path(buildah("mount", buildah("from", "--pull-never", "localhost/coney")))
