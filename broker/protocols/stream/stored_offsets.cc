@@ -48,7 +48,7 @@ StoredOffsets::ByNames::iterator StoredOffsets::send(ByNames::iterator offset) {
                    static_cast<std::uint64_t>(waited / std::chrono::milliseconds(1));
     if (const auto known = known_.find(offset->first); known != known_.end())
       call.known = known->second;
-    if (state.calls > 1) call.known = std::max(call.known, std::optional(state.sent));
+    if (state.calls > 1) call.known = state.sent;
     state.sent = state.value;
     calls_.ask(stream->id, {std::move(call)},
                [this, offset, value = state.value](const QueueAnswer& answer) {
