@@ -12,7 +12,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 from conformance.broker import Broker
 from conformance.checks import check, expect, run_all
 from conformance.mqtt import packets
-from conformance.mqtt.packets import Kind
+from conformance.mqtt.packets import Kind, Will
 from conformance.mqtt.stage import LASTING, Place
 from conformance.nodes.scene import EVERY_NODE, await_view, cluster, cut_off, halted, run, until
 from conformance.nodes.vhosts import across_nodes
@@ -46,6 +46,21 @@ def late_offset(first, second, _third):
             expect(new.stored("s", name), 9)
         expect((name, old.stored("s", name)), (name, 9))
     until("the offset to go back", lambda: new.store("s", "halted", 1) or new.stored("s", "halted") == 1)
+
+
+@across_nodes(streams.Place, "a connection rewinds its own offset twice during an election")
+def two_rewinds(first, second, _third):
+    first.writer()
+    client = second.connect()
+    client.store("s", "reader", 100)
+    expect(client.stored("s", "reader"), 100)
+    first.broker.process.send_signal(signal.SIGSTOP)
+    try:
+        client.store("s", "reader", 50)
+        client.store("s", "reader", 20)
+        expect(client.stored("s", "reader"), 20)
+    finally:
+        first.broker.process.send_signal(signal.SIGCONT)
 
 
 @across_nodes(streams.Place, "an active consumer that was replaced during a partition is told, and reads no more")
@@ -189,6 +204,25 @@ def late_retained(first, second, _third):
         new.publish("t", "new", retain=True)
     old.end()
     expect(new.subscribe("t").texts(1), ["new"])
+
+
+@across_nodes(Place, "a retained message right behind a slow CONNECT replaces the will of the previous connection")
+def retained_behind_connect(first, second, third):
+    viewer = first.connect("viewer")
+    for client in (viewer, third.connect("neighbour"),
+                   second.connect("device", will=Will("status", "offline", retain=True))):
+        client.publish("status", "first", retain=True)
+    second.broker.process.send_signal(signal.SIGSTOP)
+    try:
+        new = third.dial()
+        new.write(packets.connect("device", user=f"{first.vhost}:guest", password="guest"))
+        new.send("status", "online", retain=True)
+        time.sleep(0.4)  # After 0.3 s in its socket, a message counts as held up.
+    finally:
+        second.broker.process.send_signal(signal.SIGCONT)
+    expect(new.wait(Kind.CONNACK).code, 0)
+    new.wait(Kind.PUBACK)
+    expect(viewer.subscribe("status").texts(1), ["online"])
 
 
 class Restored(Broker):

@@ -180,16 +180,17 @@ bool MqttConnection::is_fresh(Shard::Clock::duration within) {
 }
 
 // The kernel dates only the last packet. If the client has given up, an early date breaks no
-// promise.
+// promise. A PUBLISH that has waited for its own CONNECT follows the will that this has caused.
 std::optional<Shard::Clock::time_point> MqttConnection::arrival_of_publish(std::uint8_t qos) {
   if (!shard().is_in_cluster()) return std::nullopt;
   const Shard::Clock::duration delay = input_delay(), pause = shard().connections().recent_pause();
   const bool counts_pause = pause > delay && qos != 0 && peer_has_ended(transport().fd());
-  return shard().now() - (counts_pause ? pause : delay);
+  return std::max(accepted_at_, shard().now() - (counts_pause ? pause : delay));
 }
 
 void MqttConnection::accept(bool session_present, std::string_view properties) {
   is_accepted_ = true;
+  accepted_at_ = shard().now();
   send(mqtt::connack(version(), Reason::kSuccess, session_present, properties));
 }
 

@@ -84,6 +84,7 @@ class MqttConnection final : public ClientConnection {
   std::optional<mqtt::Version> version_;
   std::optional<mqtt::Reason> closes_for_;
   std::uint32_t largest_packet_ = UINT32_MAX;  // That the client takes.
+  Shard::Clock::time_point accepted_at_{};
   bool is_accepted_ = false;
   bool has_input_behind_connect_ = false;
   MqttTraffic traffic_;  // The part that the MqttService has not been given yet.

@@ -17,8 +17,9 @@ namespace {
 // A write counts as held up after so many milliseconds in all, or before it has reached the log.
 constexpr std::uint64_t kWriteHeldUp = 1000, kInputHeldUp = 300;
 
-// A mark is a tombstone with this key, which is no topic.
-constexpr std::string_view kMarkKey = "#";
+// A mark is a tombstone with one of these keys, which are no topics. The second is for a mark that
+// only separates two leaders' clocks, and does not count in marks().
+constexpr std::string_view kMarkKey = "#", kClockMarkKey = "+";
 // The limit for the waiting writes, and that for the waiting readers.
 constexpr std::uint64_t kMostWaitingBytes = std::uint64_t{32} << 20;
 constexpr std::uint64_t kBytesPerRequest = 256;  // Besides those that its caller names.
@@ -252,7 +253,9 @@ void KeyedLog::begin_round() {
   round_->clock_source = clock_.source();
   const bool marks_clock = round_->waiting != 0 && writes_[round_->writes].needs_stamp &&
                            marked_source_ != clock_.source();
-  round_->marks = marks_clock || std::ranges::any_of(round_->readers, leaves_mark) ? 1 : 0;
+  const bool marks_for_readers = std::ranges::any_of(round_->readers, leaves_mark);
+  round_->marks = marks_clock || marks_for_readers ? 1 : 0;
+  round_->mark_key = marks_for_readers ? kMarkKey : kClockMarkKey;
   writes_before_readers_ -= std::min(writes_before_readers_, round_->writes);
   round_->creates = std::exchange(readers_create_, false) || writable != 0;
   use_queue();
@@ -285,7 +288,7 @@ void KeyedLog::use_queue() {
   if (round_->writes + round_->marks == 0) return count();
   std::vector<MessageRef> messages;
   for (std::size_t n = 0; n != round_->writes; ++n) messages.push_back(writes_[n].message);
-  if (round_->marks != 0) messages.push_back(KeyedRecord{kMarkKey}.encode());
+  if (round_->marks != 0) messages.push_back(KeyedRecord{round_->mark_key}.encode());
   shard_.publish_to(queue->id, std::move(messages), in_this_round(&KeyedLog::on_published));
 }
 

@@ -106,8 +106,9 @@ class KeyedLog : public std::enable_shared_from_this<KeyedLog> {
   };
   struct Round {
     std::vector<Reader> readers;
-    std::size_t writes = 0;   // The first of writes_.
-    std::size_t marks = 0;    // 1 if a mark follows the writes.
+    std::size_t writes = 0;  // The first of writes_.
+    std::size_t marks = 0;   // 1 if a mark follows the writes.
+    std::string_view mark_key{};
     std::size_t waiting = 0;  // The writes behind those when the round began.
     bool has_asked_for_pulse = false;
     bool has_failed_mark = false;

@@ -57,10 +57,10 @@ class LeadersClock {
   std::uint64_t latest_at(std::uint64_t uptime) const { return highest_origin_ + uptime; }
   bool has_jumped_since(std::uint64_t uptime) const { return jumped_at_ >= uptime; }
   std::optional<std::uint64_t> source() const { return source_; }
-  // The bounds are wider the further that uptime is from the last answer.
+  // The bounds are wider the longer that uptime lies before the last answer. They do not grow after
+  // it, because a node that was idle for an hour could then order nothing.
   Reading read(std::uint64_t uptime) const {
-    const std::uint64_t drift =
-        (std::max(uptime, answered_at_) - std::min(uptime, answered_at_)) / kPerDrift;
+    const std::uint64_t drift = (answered_at_ - std::min(uptime, answered_at_)) / kPerDrift;
     return {static_cast<std::uint16_t>(source_.value_or(0)), earliest_at(uptime) - drift,
             latest_at(uptime) + drift};
   }

@@ -63,11 +63,12 @@ TEST(LeadersClock, AReadingFollowsOnlyEarlierStampsOfItsOwnClock) {
   EXPECT_FALSE(reading.follows(clock.read(1000).stamp()));
 }
 
-TEST(LeadersClock, AReadingLongAfterTheLastAnswerAllowsForDrift) {
+TEST(LeadersClock, OnlyAReadingBeforeTheLastAnswerAllowsForDrift) {
   LeadersClock clock(0);
-  clock.note(1, 50'000, 0, 0);
-  EXPECT_LE(clock.read(100'000).earliest, 148'000U);
-  EXPECT_GE(clock.read(100'000).latest, 152'000U);
+  clock.note(1, 150'000, 100'000, 100'000);
+  EXPECT_LE(clock.read(0).earliest, 48'000U);
+  EXPECT_GE(clock.read(0).latest, 52'000U);
+  EXPECT_EQ(clock.read(200'000).earliest, 250'000U);
 }
 
 TEST(LeadersClock, DriftIsNoJump) {
