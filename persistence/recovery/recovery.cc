@@ -17,6 +17,7 @@
 #include "persistence/recovery/recovered_tracking.h"
 #include "persistence/segments/chunk.h"
 #include "persistence/segments/segment_directory.h"
+#include "persistence/segments/unlist_chunks.h"
 
 namespace coney {
 namespace {
@@ -267,6 +268,10 @@ class Recovering {
       if (auto saved = save_lost_queues(files_, paths_, recovery_.lost); !saved) {
         return saved.error();
       }
+      // A full disk must not keep the node from starting.
+      const auto unlisted = unlist_chunks(files_, behind_gaps_);
+      if (!unlisted && unlisted.error().code != StorageErrorCode::kNoSpace) return unlisted.error();
+      if (!unlisted) recovery_.segments.report.errors.push_back(unlisted.error());
     }
     return std::move(recovery_);
   }
@@ -378,6 +383,7 @@ class Recovering {
     const bool gets_rest = is_replicated && group->second.newest_members().size() != 1;
     for (const StoredChunk& stored : building.chunks) {
       if (gets_rest && stored.positions.first > building.end) {
+        behind_gaps_.push_back(stored.ref);
         leave_behind(stored, queue);
         continue;
       }
@@ -386,6 +392,7 @@ class Recovering {
     }
     for (const StoredChunk& stored : building.unreadable) {
       if (!gets_rest) building.seen(stored.positions.last);
+      if (stored.positions.last >= building.end) behind_gaps_.push_back(stored.ref);
       leave_behind(stored, queue);
     }
     finish_tracking(building, queue);
@@ -593,6 +600,9 @@ class Recovering {
   Queues queues_;
   Recovery recovery_;
   std::set<std::pair<const SegmentFile*, std::uint64_t>> readable_;  // with the chunk's offset
+  // These chunks lie behind the end of their replica. If its group goes on without their messages,
+  // it gives their positions to others, which the chunks would hide at the next start.
+  std::vector<ChunkRef> behind_gaps_;
   std::optional<StorageError> failure_;
 };
 

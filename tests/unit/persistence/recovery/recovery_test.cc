@@ -520,8 +520,7 @@ TEST_F(Recovering, AReplicatedQueueEndsWhereItsGroupSays) {
 }
 
 // The leader sends everything from position 4 on again, and the replica must not skip 4 and 5.
-TEST_F(Recovering, AReplicaEndsInFrontOfAGapThatItsLogDoesNotExplain) {
-  store({test_chunk(kQueue, 2, 2), test_chunk(kQueue, 6, 2)});
+LogBatch replica_with_two_messages() {
   OperationWriter operations;
   for (const QueuePosition position : {0, 1}) {
     operations.add(PublishOperation{.position = position, .prefix = "", .data = "m"});
@@ -530,10 +529,36 @@ TEST_F(Recovering, AReplicaEndsInFrontOfAGapThatItsLogDoesNotExplain) {
   const Members members{{MemberId{5}, true}, {MemberId{6}, true}, {MemberId{7}, true}};
   batch.group(kQueue, EntryRecord{1, 0, {1, RaftEntry::Kind::kMembers, encode_members(members)}});
   batch.group(kQueue, EntryRecord{2, 2, {1, RaftEntry::Kind::kOperations, operations.take()}});
+  return batch;
+}
+
+TEST_F(Recovering, AReplicaEndsInFrontOfAGapThatItsLogDoesNotExplain) {
+  store({test_chunk(kQueue, 2, 2), test_chunk(kQueue, 6, 2)});
+  LogBatch batch = replica_with_two_messages();
   log(batch);
   const Recovery recovery = recovered();
   EXPECT_EQ(recovery.queues.at(kQueue).count(), 4U);
   EXPECT_EQ(recovery.queues.at(kQueue).next_position, 4U);
+}
+
+TEST_F(Recovering, AChunkBehindAGapHidesNoMessageThatGetsItsPositionLater) {
+  store({test_chunk(kQueue, 3, 2), test_chunk(kOther, 0, 2)});
+  LogBatch batch = replica_with_two_messages();
+  log(batch);
+  recovered();
+  OperationWriter operations;
+  for (const QueuePosition position : {2, 3}) {
+    operations.add(PublishOperation{.position = position, .prefix = "", .data = "new"});
+  }
+  LogBatch later;
+  later.group(kQueue, EntryRecord{3, 3, {1, RaftEntry::Kind::kOperations, operations.take()}});
+  log(later);
+  const Recovery recovery = recovered();
+  EXPECT_THAT(texts(recovery.queues.at(kQueue)), ElementsAre("0:m", "1:m", "2:new", "3:new"));
+  EXPECT_THAT(recovery.queues.at(kQueue).chunks, IsEmpty());
+  EXPECT_EQ(recovery.queues.at(kOther).count(), 2U);
+  EXPECT_THAT(recovery.segments.report.errors, IsEmpty());
+  EXPECT_THAT(recovery.segments.report.incomplete_files, IsEmpty());
 }
 
 // The checkpoint lists the positions 0 to 299, and a later entry settles the first three.
