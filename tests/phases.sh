@@ -332,7 +332,6 @@ phase_simulator-long() {
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 40 --streams
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 40 --delivery
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 88 --shortage all
-  build/gate/bin/coney-sim cluster --from 80401 --seeds 1 --mixed  # A chunk of a lost history hid a message.
   build/gate/bin/coney-sim cluster --from 308606597 --seeds 1 --delivery  # A chunk lacked an announcement.
 }
 

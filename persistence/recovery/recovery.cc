@@ -17,7 +17,6 @@
 #include "persistence/recovery/recovered_tracking.h"
 #include "persistence/segments/chunk.h"
 #include "persistence/segments/segment_directory.h"
-#include "persistence/segments/unlist_chunks.h"
 
 namespace coney {
 namespace {
@@ -268,10 +267,6 @@ class Recovering {
       if (auto saved = save_lost_queues(files_, paths_, recovery_.lost); !saved) {
         return saved.error();
       }
-      // A full disk must not keep the node from starting.
-      const auto unlisted = unlist_chunks(files_, behind_gaps_);
-      if (!unlisted && unlisted.error().code != StorageErrorCode::kNoSpace) return unlisted.error();
-      if (!unlisted) recovery_.segments.report.errors.push_back(unlisted.error());
     }
     return std::move(recovery_);
   }
@@ -383,7 +378,7 @@ class Recovering {
     const bool gets_rest = is_replicated && group->second.newest_members().size() != 1;
     for (const StoredChunk& stored : building.chunks) {
       if (gets_rest && stored.positions.first > building.end) {
-        behind_gaps_.push_back(stored.ref);
+        recovery_.behind_gaps.push_back(stored.ref);
         leave_behind(stored, queue);
         continue;
       }
@@ -392,7 +387,7 @@ class Recovering {
     }
     for (const StoredChunk& stored : building.unreadable) {
       if (!gets_rest) building.seen(stored.positions.last);
-      if (stored.positions.last >= building.end) behind_gaps_.push_back(stored.ref);
+      if (stored.positions.last >= building.end) recovery_.behind_gaps.push_back(stored.ref);
       leave_behind(stored, queue);
     }
     finish_tracking(building, queue);
@@ -600,9 +595,6 @@ class Recovering {
   Queues queues_;
   Recovery recovery_;
   std::set<std::pair<const SegmentFile*, std::uint64_t>> readable_;  // with the chunk's offset
-  // These chunks lie behind the end of their replica. If its group goes on without their messages,
-  // it gives their positions to others, which the chunks would hide at the next start.
-  std::vector<ChunkRef> behind_gaps_;
   std::optional<StorageError> failure_;
 };
 

@@ -38,6 +38,9 @@ struct Recovery {
   // Of those that are replicated.
   std::unordered_map<StoredQueueId, GroupStart> groups;
   SegmentScan segments;
+  // These chunks lie behind the end of their replica, so their positions may be given out again.
+  // See EarlierChunks. They are needed if missing log files are put back instead.
+  std::vector<ChunkRef> behind_gaps;
   LogReport log;
   std::uint64_t deleted_queues = 0;  // with something left
   // Those that the definitions have never heard of, and their lanes, which have messages.

@@ -44,7 +44,9 @@ void MessageCopier::begin_copy(std::string_view snapshot) {
               "queue '{}' in vhost '{}': this replica copies its missing messages from the leader",
               queue_.record().name, queue_.record().vhost);
   const bool has_gap = std::exchange(has_doubts_, false) && !is_beginning_of(snapshot);
-  if (std::exchange(has_led_, false) || snapshot.empty() || has_gap) queue_.lanes().clear();
+  const bool may_have_other_history = snapshot.empty() || has_gap;
+  if (std::exchange(has_led_, false) || may_have_other_history) queue_.lanes().clear();
+  if (may_have_other_history) queue_.journal().forget_earlier_chunks(queue_.stored_id());
   if (QueueAnnotations* annotations = queue_.find_annotations())
     annotations->table().forget_if([](QueuePosition) { return true; });
   OperationReader reader(snapshot);

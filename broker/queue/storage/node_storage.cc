@@ -95,6 +95,9 @@ StorageResult<void> NodeStorage::start(const DataDirectoryPaths& directory) {
   const std::unique_ptr<Recovery> recovery = std::move(recovery_);
   assert(recovery);
   use_delivery_map(*recovery);
+  earlier_chunks_ = std::make_unique<EarlierChunks>(*options_.files, recovery->segments);
+  if (const auto unlisted = earlier_chunks_->unlist(recovery->behind_gaps); !unlisted)
+    trouble(unlisted.error());
   if (auto started = start_writers(directory, *recovery); !started) return started;
   const auto forgotten =
       forget_missing_logs(*options_.files, directory, recovery->log.incomplete_files);
@@ -107,6 +110,11 @@ StorageResult<void> NodeStorage::start(const DataDirectoryPaths& directory) {
     shards_[index_of(queue.id.shard)]->mail(std::move(mail));
   }
   return {};
+}
+
+void NodeStorage::forget_earlier_chunks(const std::set<StoredQueueId>& queues) {
+  if (const auto unlisted = earlier_chunks_->unlist_all_of(queues); !unlisted)
+    trouble(unlisted.error());
 }
 
 // After a power loss any message may have been delivered. A queue with other replicas knows better,

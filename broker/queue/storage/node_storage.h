@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <memory>
 #include <mutex>
+#include <set>
 #include <vector>
 
 #include "broker/base/ids.h"
@@ -19,6 +20,7 @@
 #include "persistence/log/log.h"
 #include "persistence/recovery/recovery.h"
 #include "persistence/reserve/disk_reserve.h"
+#include "persistence/segments/earlier_chunks.h"
 #include "persistence/segments/segment_store.h"
 
 namespace coney {
@@ -80,6 +82,9 @@ class NodeStorage final : private CompactionSink {
   // As DeliveryMap::slot(), but it uses the reserve on a full disk.
   StorageResult<DeliverySlot> delivery_slot(StoredQueueId queue);
 
+  // See QueueJournal::forget_earlier_chunks(). It blocks if these queues had chunks. Any thread.
+  void forget_earlier_chunks(const std::set<StoredQueueId>& queues);
+
   // See QueueJournal::use_stream_formats(). The first call blocks until the version is on disk. If
   // it fails, look_after_disk() tries again. Any thread.
   void use_stream_formats() {
@@ -128,6 +133,7 @@ class NodeStorage final : private CompactionSink {
   std::chrono::steady_clock::time_point shrinks_at_{};
   std::unique_ptr<DeliveryMap> delivery_map_;
   bool uses_delivery_map_ = false;  // Its marks are not those of an earlier boot.
+  std::unique_ptr<EarlierChunks> earlier_chunks_;
   std::unique_ptr<SegmentStore> segments_;
   std::unique_ptr<Log> log_;
   std::atomic<std::uint64_t> queue_window_;

@@ -155,6 +155,7 @@ void ShardStorage::submit() {
 }
 
 void ShardStorage::submit_batch() {
+  if (!discarded_.empty()) node_->forget_earlier_chunks(std::exchange(discarded_, {}));
   // Even an empty part of a transaction has to reach the log before the transaction's end.
   if (batch_.empty() && batch_.transactions().empty() && for_sync_.empty() && for_write_.empty())
     return;

@@ -12,6 +12,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <unordered_map>
 #include <vector>
 
@@ -47,6 +48,9 @@ class ShardStorage final : public QueueJournal, public LogSink, public SegmentSi
   void call_when(Durability durability, Done then) override;
   void joins_transaction(TxId id, QueueId queue) override { joined_[id].push_back(queue); }
   void use_stream_formats() override { node_->use_stream_formats(); }
+  void forget_earlier_chunks(StoredQueueId queue) override {
+    if (attached()) discarded_.insert(queue);
+  }
   StorageResult<DeliverySlot> delivery_slot(StoredQueueId queue) override {
     return node_->delivery_slot(queue);
   }
@@ -180,7 +184,8 @@ class ShardStorage final : public QueueJournal, public LogSink, public SegmentSi
   std::deque<Waiting> waiting_for_sync_, waiting_for_write_;
   bool epoch_is_new_ = false;
   std::uint64_t last_id_ = 0;
-  std::uint64_t records_before_ = 0;  // in the batch when it began
+  std::uint64_t records_before_ = 0;   // in the batch when it began
+  std::set<StoredQueueId> discarded_;  // In this turn.
   std::map<TxId, std::vector<QueueId>> joined_;
   std::map<TxId, Commit> commits_;  // that wait for the parts of other shards
   std::unordered_map<SegmentCookie, Request> requests_;

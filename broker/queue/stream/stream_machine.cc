@@ -81,6 +81,7 @@ void StreamMachine::follow() {
 // leader's retention has deleted the messages that follow them. An empty snapshot discards all
 // messages, because there may be gaps between them.
 void StreamMachine::begin_copy(std::string_view snapshot) {
+  const bool may_have_other_history = snapshot.empty() || has_doubts_;
   QueuePosition begin = 0;
   OperationReader reader(snapshot);
   const QueueOperation* operation = reader.next();
@@ -94,6 +95,7 @@ void StreamMachine::begin_copy(std::string_view snapshot) {
   stream_.core().tracking() = {};
   stream_.trimmer().forget_ages();
   stream_.storage()->clear(begin);
+  if (may_have_other_history) stream_.journal().forget_earlier_chunks(stream_.stored_id());
 }
 
 QueuePosition StreamMachine::lacks_from(std::optional<QueuePosition> next) {

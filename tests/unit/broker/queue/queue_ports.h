@@ -111,6 +111,7 @@ class FakeJournal final : public QueueJournal {
     delivery_slots.insert(queue);
     return DeliverySlot();
   }
+  void forget_earlier_chunks(StoredQueueId) override {}
   void release_delivery_slot(StoredQueueId) override {}
   void use_stream_formats() override { uses_stream_formats = true; }
   void write(const LaneId&, ChunkNumber, std::shared_ptr<const Chunk>) override {}

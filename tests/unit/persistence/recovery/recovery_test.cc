@@ -9,6 +9,7 @@
 #include "persistence/groups/publish_sessions.h"
 #include "persistence/groups/queue_operations.h"
 #include "persistence/recovery/position_set.h"
+#include "persistence/segments/earlier_chunks.h"
 #include "persistence/segments/segment_directory.h"
 #include "persistence/segments/segment_format.h"
 #include "tests/support/seed.h"
@@ -545,7 +546,9 @@ TEST_F(Recovering, AChunkBehindAGapHidesNoMessageThatGetsItsPositionLater) {
   store({test_chunk(kQueue, 3, 2), test_chunk(kOther, 0, 2)});
   LogBatch batch = replica_with_two_messages();
   log(batch);
-  recovered();
+  const Recovery first = recovered();
+  EXPECT_EQ(recovered().behind_gaps.size(), 1U) << "Recovery itself keeps the chunk.";
+  ASSERT_TRUE(EarlierChunks(disk_, first.segments).unlist(first.behind_gaps));
   OperationWriter operations;
   for (const QueuePosition position : {2, 3}) {
     operations.add(PublishOperation{.position = position, .prefix = "", .data = "new"});
@@ -559,6 +562,21 @@ TEST_F(Recovering, AChunkBehindAGapHidesNoMessageThatGetsItsPositionLater) {
   EXPECT_EQ(recovery.queues.at(kOther).count(), 2U);
   EXPECT_THAT(recovery.segments.report.errors, IsEmpty());
   EXPECT_THAT(recovery.segments.report.incomplete_files, IsEmpty());
+}
+
+TEST_F(Recovering, TheChunksOfADiscardedReplicaHideNoLaterMessageInAnyLane) {
+  store({test_chunk(kQueue, 0, 4), test_chunk(kOther, 0, 2),
+         test_chunk(stored_lane(kQueue, 3), 0, 1)});
+  store({test_chunk(kQueue, 4, 1)});
+  const Recovery first = recovered();
+  ASSERT_TRUE(EarlierChunks(disk_, first.segments).unlist_all_of({kQueue}));
+  LogBatch batch = replica_with_two_messages();
+  log(batch);
+  const Recovery recovery = recovered();
+  EXPECT_THAT(texts(recovery.queues.at(kQueue)), ElementsAre("0:m", "1:m"));
+  ASSERT_THAT(recovery.segments.chunks, SizeIs(1));
+  EXPECT_EQ(recovery.queues.at(kOther).count(), 2U);
+  EXPECT_THAT(recovery.segments.report.errors, IsEmpty());
 }
 
 // The checkpoint lists the positions 0 to 299, and a later entry settles the first three.
