@@ -61,6 +61,9 @@ void MessageCopier::begin_copy(std::string_view snapshot) {
     for (const PositionRange& each : state->live) {
       live.push_back({place_of(each.first), place_of(each.last)});
     }
+    // An earlier copy may have brought later messages, and their entries will be skipped.
+    const QueuePosition end = queue_.lanes().lane_of(level_of(state->next)).end();
+    if (end > place_of(state->next)) live.push_back({place_of(state->next), end - 1});
     queue_.lanes().storage_of(level_of(state->next)).keep_only(live);
   }
   queue_.changed();

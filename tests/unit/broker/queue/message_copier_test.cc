@@ -4,6 +4,7 @@
 #include <string>
 #include <variant>
 
+#include "broker/model/message/stored_message.h"
 #include "tests/unit/broker/queue/queue_nodes.h"
 
 namespace coney::test {
@@ -64,6 +65,33 @@ TEST_F(CopyOfAQueue, HasTheMessagesOfAPurgeThatIsNeverCommitted) {
   set_reachable(1, false);
   wait(5000);
   expect_all_messages_at_the_copy();
+}
+
+using SecondCopy = QueueNodes;
+
+// A new leader's snapshot can end before the messages that its predecessor has already sent.
+TEST_F(SecondCopy, KeepsTheMessagesBehindItsSnapshot) {
+  const ReplicaQueue made = node(3).make_replica(node(3).settings, node(3).place);
+  made.queue->bootstrap();
+  auto& queue = dynamic_cast<MessageQueue&>(*made.queue);
+  MessageCopier copier(queue, dynamic_cast<MessageReplica&>(*queue.replication()));
+  const auto snapshot_of = [](PositionRange live) {
+    OperationWriter snapshot;
+    snapshot.add(StateOperation{live.last + 1, {live}});
+    return *snapshot.take();
+  };
+  const MessageRef message = queue_message("m");
+  const StoredMessage stored(*message);
+  OperationWriter five;
+  for (QueuePosition position = 0; position != 5; ++position)
+    five.add(PublishOperation{position, {}, {}, stored.prefix(), stored.data()});
+  copier.begin_copy(snapshot_of({0, 1}));
+  copier.copy(five.take());
+  copier.end_copy();
+  ASSERT_EQ(queue.core().ready_count(), 5U);
+  copier.begin_copy(snapshot_of({1, 2}));
+  copier.end_copy();
+  EXPECT_EQ(queue.core().ready_count(), 4U);
 }
 
 }  // namespace
