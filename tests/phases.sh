@@ -332,6 +332,7 @@ phase_simulator-long() {
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 40 --streams
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 40 --delivery
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 88 --shortage all
+  build/gate/bin/coney-sim cluster --from 81165 --seeds 1 --mixed  # A restarted node got no statistics.
   build/gate/bin/coney-sim cluster --from 308606597 --seeds 1 --delivery  # A chunk lacked an announcement.
 }
 

@@ -180,7 +180,7 @@ void ProxiedGroup::handle(const ProxyId& from, const AttachRequest& request) {
   attached.taken = std::max(attached.taken, request.answered);
   for (const QueuePosition position : request.highest_positions()) skip_past(position);
   queue_.attach(from, request);
-  was_called_ = true;
+  was_called_ = has_attached_ = true;
   waiting_.erase(from.node);
 }
 

@@ -93,6 +93,8 @@ class ProxiedGroup : public QueueGroup {
   void tell_all(const StatisticsNotice& statistics);
   // Whether the queue's consumers may have changed since this was last asked.
   bool take_was_called() { return std::exchange(was_called_, false); }
+  // Whether a proxy has attached since this was last asked. Its request may have waited for long.
+  bool take_has_attached() { return std::exchange(has_attached_, false); }
 
  protected:
   void prepare_handover() { queue_.prepare_handover(); }
@@ -161,6 +163,7 @@ class ProxiedGroup : public QueueGroup {
   std::set<NodeNumber> waiting_;  // Nodes that have yet to attach, until wait_until_.
   Milliseconds wait_until_ = 0, advance_until_ = 0;
   bool attaching_advances_ = false;  // Reset in each turn.
+  bool has_attached_ = false;
   bool was_called_ = false;
   std::map<NodeNumber, Preparing> preparing_;
   std::map<NodeNumber, Attached> attached_;

@@ -99,6 +99,10 @@ void QueueProxy::end_turn() {
     while (exchange_messages()) {
     }
     if (local_.replica()) local_.queue()->end_turn();
+    if (local_.replica() && local_.replica()->take_has_attached()) {
+      is_told_ = false;
+      touched();
+    }
     if (record_->auto_delete) tell_of_first_consumer();
     publishes_.send_confirms();
     consumers_.send_gathered();
@@ -228,10 +232,7 @@ void QueueProxy::receive(NodeNumber from, GroupMessage message) {
   const auto* asked = std::get_if<ProxyMessage>(&message);
   if (!asked) return;
   replica->receive(*asked);
-  if (!std::holds_alternative<AttachRequest>(asked->what)) return;
-  replica->drop_if_unwanted(from);
-  is_told_ = false;
-  touched();
+  if (std::holds_alternative<AttachRequest>(asked->what)) replica->drop_if_unwanted(from);
 }
 
 void QueueProxy::give_up_replica() {
