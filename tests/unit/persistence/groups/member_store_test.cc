@@ -1,8 +1,10 @@
 #include "persistence/groups/member_store.h"
 
 #include <gtest/gtest.h>
+#include <sqlite3.h>
 
 #include <chrono>
+#include <set>
 #include <thread>
 
 #include "tests/unit/persistence/temporary_directory.h"
@@ -52,6 +54,24 @@ TEST_F(MemberStoreTest, RunsGoOnWhenTheDiskWasLost) {
     after = (*MemberStore::open(directory_ / std::to_string(tries)))->identity().incarnation;
   }
   EXPECT_GT(after, before);
+}
+
+TEST_F(MemberStoreTest, RestoredCopiesGetDifferentRunsAlsoAfterAClockWasAhead) {
+  constexpr std::uint64_t kAhead = std::uint64_t{1} << 50;
+  const std::string put_back = "UPDATE node SET run = " + std::to_string(kAhead);
+  ASSERT_TRUE(open());
+  std::set<std::uint64_t> runs;
+  for (int copies = 0; copies != 5; ++copies) {
+    sqlite3* database = nullptr;
+    sqlite3_open((directory_ / "cluster.sqlite").c_str(), &database);
+    EXPECT_EQ(sqlite3_exec(database, put_back.c_str(), nullptr, nullptr, nullptr), SQLITE_OK);
+    sqlite3_close(database);
+    const std::uint64_t run = open()->identity().incarnation;
+    EXPECT_GT(run, kAhead);
+    EXPECT_EQ(run % 1024, 1U);
+    runs.insert(run);
+  }
+  EXPECT_GT(runs.size(), 1U);
 }
 
 TEST_F(MemberStoreTest, WhoResignsIsAnotherMemberAndInNoCluster) {
