@@ -1,6 +1,7 @@
 #include "broker/shard/shard_groups.h"
 
 #include <algorithm>
+#include <random>
 
 #include "broker/base/log/log.h"
 #include "broker/queue/replicated/queue_proxy.h"
@@ -13,12 +14,25 @@
 #include "broker/topology/topology.h"
 
 namespace coney {
+namespace {
 
-ShardGroups::ShardGroups(Shard& shard) : shard_(shard), nodes_{shard.server().cluster.self} {}
+// The log stores the incarnation with each publish, and 42 bits take six bytes there.
+std::uint64_t draw_proxy_incarnation() {
+  std::random_device random;
+  return std::uniform_int_distribution<std::uint64_t>(1, (std::uint64_t{1} << 42) - 1)(random);
+}
+
+}  // namespace
+
+ShardGroups::ShardGroups(Shard& shard)
+    : shard_(shard), incarnation_(draw_proxy_incarnation()), nodes_{shard.server().cluster.self} {}
 
 ProxyId ShardGroups::self() const {
-  const ClusterContext& cluster = shard_.server().cluster;
-  return {cluster.self, cluster.incarnation};
+  return {shard_.server().cluster.self, incarnation_};
+}
+
+RaftTerm ShardGroups::fresh_term() const {
+  return shard_.server().cluster.incarnation;
 }
 
 MemberId ShardGroups::member() const {

@@ -37,6 +37,7 @@ class ShardGroups final : public GroupLinks {
   // ---- GroupLinks ----
   ProxyId self() const override;
   MemberId member() const override;
+  RaftTerm fresh_term() const override;
   const std::set<NodeNumber>& nodes() const override { return nodes_; }
   MemberId member_of(NodeNumber node) const override;
   std::vector<MemberId> whole_cluster() const override;
@@ -57,6 +58,7 @@ class ShardGroups final : public GroupLinks {
                       const Payload& batch);
 
   Shard& shard_;
+  const std::uint64_t incarnation_;  // See ProxyId.
   std::set<NodeNumber> nodes_;
   NodeNumber stopping_node_{};
   std::unordered_map<StoredQueueId, QueueProxy*> queues_;

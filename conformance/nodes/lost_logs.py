@@ -3,6 +3,7 @@
 import concurrent.futures
 import contextlib
 import functools
+import os
 import pathlib
 import re
 import shutil
@@ -180,6 +181,21 @@ def old_damage():
         one.restart()
         expect(drain(one, "q"), [b"second message"])
         expect("has found damage" in one.ctl("list_findings"), False)
+
+
+@check("a node whose clock is years behind stores what it confirms, also after the loss of its disk")
+def wrong_clock():
+    (library,) = pathlib.Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1")
+    with cluster_of(3) as (one, _two, three):
+        declare(one, "quorum")
+        three.environment = {**os.environ, "LD_PRELOAD": str(library), "FAKETIME": "@2020-01-01 00:00:00",
+                             "FAKETIME_DONT_FAKE_MONOTONIC": "1", "FAKETIME_FORCE_MONOTONIC_FIX": "0"}
+        for body in b"first message", b"second message":
+            three.crash()
+            shutil.rmtree(three.directory / "data")
+            three.restart(patience=2 * PATIENCE)
+            publish(three, "q", body)
+        expect(drain(one, "q"), [b"first message", b"second message"])
 
 
 def forgotten_partner(keeps_disk):

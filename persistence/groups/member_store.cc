@@ -150,13 +150,13 @@ std::uint64_t earlier_runs() {
 }
 
 // The high bits follow the clock, so that a disk from a backup does not reuse the number of an
-// incarnation that came after the backup. If a wrong clock has put them ahead, they take a random
-// step instead. The low bits count the incarnations, because queue ids are derived from them.
+// incarnation that came after the backup. If they cannot follow it, they take a random step
+// instead. The low bits count the incarnations, because queue ids are derived from them.
 std::uint64_t next_run(std::uint64_t last) {
   constexpr unsigned kCountBits = 10;
   constexpr std::uint64_t kUsualLead = 10, kLongestStep = 4096;  // Tenths of a second.
   const std::uint64_t counted = last + 1, now = earlier_runs();
-  if (counted >> kCountBits > now + kUsualLead)
+  if (now == 0 || counted >> kCountBits > now + kUsualLead)
     return counted + (std::uint64_t{std::random_device()() % kLongestStep} << kCountBits);
   return std::max(counted, now << kCountBits | counted % (1U << kCountBits));
 }

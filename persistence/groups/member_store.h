@@ -20,8 +20,8 @@ namespace coney {
 struct NodeIdentity {
   MemberId member{};          // Random. In a cluster, the lowest byte is the node's number.
   std::uint64_t cluster = 0;  // Chosen at random at bootstrap; 0 if the node is in no cluster yet.
-  // The incarnation number. It grows with each start, even if the node has lost its disk or has the
-  // number of a former node, so the other nodes can use it to recognise stale data.
+  // The incarnation number. It grows with each start, so the other nodes can use it to recognise
+  // stale data. After the loss of a disk, it grows only if the clocks have been right.
   std::uint64_t incarnation = 0;
   // Group records in earlier log files were written under another member id.
   LogFileNumber since{};

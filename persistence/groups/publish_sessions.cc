@@ -8,7 +8,6 @@ namespace coney {
 
 void PublishSessions::note(const PublishOrigin& origin, Outcome outcome) {
   Session& session = sessions_[origin.proxy.node];
-  // An incarnation number follows the clock, and may be lower on a replacement machine.
   if (origin.proxy.incarnation != session.incarnation) session = {origin.proxy.incarnation, 0, {}};
   for (; session.answered < origin.answered; ++session.answered)
     if (!session.outcomes.empty()) session.outcomes.pop_front();

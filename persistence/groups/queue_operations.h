@@ -28,7 +28,7 @@ using Sequence = std::uint64_t;
 // Identifies the proxy of a queue on one incarnation of a node.
 struct ProxyId {
   NodeNumber node{};
-  std::uint64_t incarnation = 0;  // The incarnation, which grows with each start of the node.
+  std::uint64_t incarnation = 0;  // Random, so that neither a clock nor a disk can repeat it.
   friend auto operator<=>(const ProxyId&, const ProxyId&) = default;
 };
 

@@ -23,9 +23,9 @@ class GroupLinks {
 
   virtual ProxyId self() const = 0;  // Identifies this incarnation of the node.
   virtual MemberId member() const = 0;
-  // A term above all terms that a lost disk of this node has known. The incarnation number follows
-  // the clock, and so is such a term.
-  virtual RaftTerm fresh_term() const { return self().incarnation; }
+  // A term above all terms that a lost disk of this node has known. It follows the clock, so a
+  // wrong clock can make it too low.
+  virtual RaftTerm fresh_term() const = 0;
   // This node and the nodes that it has links to.
   virtual const std::set<NodeNumber>& nodes() const = 0;
   // The node's current Raft member id, which changes when the node loses its disk. Returns 0 if the

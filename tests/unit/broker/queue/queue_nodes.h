@@ -42,6 +42,7 @@ class Links final : public GroupLinks, private NodeVersions {
 
   ProxyId self() const override { return {number(node_), 1}; }
   MemberId member() const override { return test::member(node_); }
+  RaftTerm fresh_term() const override { return 1; }
   const std::set<NodeNumber>& nodes() const override { return linked; }
   MemberId member_of(NodeNumber node) const override {
     return forgotten.contains(node) ? MemberId{} : test::member(static_cast<std::size_t>(node));
