@@ -4,6 +4,7 @@ import itertools
 import os
 import pathlib
 import signal
+import socket
 import sys
 import time
 
@@ -204,6 +205,24 @@ def late_retained(first, second, _third):
         new.publish("t", "new", retain=True)
     old.end()
     expect(new.subscribe("t").texts(1), ["new"])
+
+
+@across_nodes(Place, "a retained message behind an abandoned CONNECT does not replace another client's later one")
+def abandoned_retained(first, second, _third):
+    new = first.connect("new")
+    for client in (new, second.connect("neighbour")):
+        client.publish("t", "first", retain=True)
+    new.subscribe("done")
+    with halted(1):
+        old = second.dial()
+        old.write(packets.connect("old", user=f"{first.vhost}:guest", password="guest"))
+        old.send("t", "stale", qos=0, retain=True)
+        old.send("done", "x", qos=0)
+        old.link.shutdown(socket.SHUT_WR)
+        time.sleep(1)  # Nodes cannot tell the order of messages that arrive at nearly the same time.
+        new.publish("t", "new", retain=True)
+    expect(new.texts(1), ["x"])
+    expect(second.connect("viewer").subscribe("t").texts(1), ["new"])
 
 
 @across_nodes(Place, "a retained message right behind a slow CONNECT replaces the will of the previous connection")

@@ -180,12 +180,14 @@ bool MqttConnection::is_fresh(Shard::Clock::duration within) {
 }
 
 // The kernel dates only the last packet. If the client has given up, an early date breaks no
-// promise. A PUBLISH that has waited for its own CONNECT follows the will that this has caused.
+// promise. Otherwise a PUBLISH that has waited for its own CONNECT follows the will that this has
+// caused.
 std::optional<Shard::Clock::time_point> MqttConnection::arrival_of_publish(std::uint8_t qos) {
   if (!shard().is_in_cluster()) return std::nullopt;
   const Shard::Clock::duration delay = input_delay(), pause = shard().connections().recent_pause();
   const bool counts_pause = pause > delay && qos != 0 && peer_has_ended(transport().fd());
-  return std::max(accepted_at_, shard().now() - (counts_pause ? pause : delay));
+  const Shard::Clock::time_point came_at = shard().now() - (counts_pause ? pause : delay);
+  return came_at < accepted_at_ && !peer_has_ended(transport().fd()) ? accepted_at_ : came_at;
 }
 
 void MqttConnection::accept(bool session_present, std::string_view properties) {

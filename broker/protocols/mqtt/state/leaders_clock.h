@@ -57,10 +57,11 @@ class LeadersClock {
   std::uint64_t latest_at(std::uint64_t uptime) const { return highest_origin_ + uptime; }
   bool has_jumped_since(std::uint64_t uptime) const { return jumped_at_ >= uptime; }
   std::optional<std::uint64_t> source() const { return source_; }
-  // The bounds are wider the longer that uptime lies before the last answer. They do not grow after
-  // it, because a node that was idle for an hour could then order nothing.
+  // The bounds are wider the further that uptime is from the last answer. After it they grow only
+  // by the usual drift, because a node that was idle for an hour could otherwise order nothing.
   Reading read(std::uint64_t uptime) const {
-    const std::uint64_t drift = (answered_at_ - std::min(uptime, answered_at_)) / kPerDrift;
+    const std::uint64_t drift = uptime < answered_at_ ? (answered_at_ - uptime) / kPerDrift
+                                                      : (uptime - answered_at_) / kPerUsualDrift;
     return {static_cast<std::uint16_t>(source_.value_or(0)), earliest_at(uptime) - drift,
             latest_at(uptime) + drift};
   }
@@ -68,6 +69,7 @@ class LeadersClock {
  private:
   static constexpr std::uint64_t kTolerance = 48;
   static constexpr std::uint64_t kPerDrift = 32;  // Two clocks may drift apart by three percent.
+  static constexpr std::uint64_t kPerUsualDrift = 8192;  // Two quartz clocks stay within 120 ppm.
 
   std::uint64_t lowest_origin_, highest_origin_;
   std::uint64_t answered_at_ = 0;

@@ -63,12 +63,14 @@ TEST(LeadersClock, AReadingFollowsOnlyEarlierStampsOfItsOwnClock) {
   EXPECT_FALSE(reading.follows(clock.read(1000).stamp()));
 }
 
-TEST(LeadersClock, OnlyAReadingBeforeTheLastAnswerAllowsForDrift) {
+TEST(LeadersClock, AReadingAfterTheLastAnswerAllowsOnlyForTheUsualDrift) {
   LeadersClock clock(0);
   clock.note(1, 150'000, 100'000, 100'000);
   EXPECT_LE(clock.read(0).earliest, 48'000U);
   EXPECT_GE(clock.read(0).latest, 52'000U);
-  EXPECT_EQ(clock.read(200'000).earliest, 250'000U);
+  const LeadersClock::Reading after_an_hour = clock.read(3'700'000);
+  EXPECT_LE(after_an_hour.earliest, 3'749'640U);
+  EXPECT_GE(after_an_hour.earliest, 3'749'000U);
 }
 
 TEST(LeadersClock, DriftIsNoJump) {
