@@ -52,8 +52,7 @@ StoredOffsets::ByNames::iterator StoredOffsets::send(ByNames::iterator offset) {
     state.sent = state.value;
     calls_.ask(stream->id, {std::move(call)},
                [this, offset, value = state.value](const QueueAnswer& answer) {
-                 if (answer.status == QueueStatus::kOk) note_known(offset->first, value);
-                 take_answer(offset, answer.status == QueueStatus::kOk);
+                 take_answer(offset, value, answer.status == QueueStatus::kOk);
                });
   }
   return state.is_unsent || state.calls != 0 ? std::next(offset) : offsets_.erase(offset);
@@ -64,12 +63,15 @@ void StoredOffsets::note_known(const Names& names, std::uint64_t offset) {
   known_[names] = offset;
 }
 
-void StoredOffsets::take_answer(ByNames::iterator offset, bool is_stored) {
-  if (--offset->second.calls != 0) return;  // A later value is on its way.
-  if (is_stored) {
-    send(offset);
+void StoredOffsets::take_answer(ByNames::iterator offset, std::uint64_t value, bool is_stored) {
+  Offset& state = offset->second;
+  state.has_failed = state.has_failed || !is_stored;
+  if (!state.has_failed) note_known(offset->first, value);
+  if (--state.calls != 0) return;  // A later value is on its way.
+  if (std::exchange(state.has_failed, false)) {
+    state.is_unsent = true;
   } else {
-    offset->second.is_unsent = true;
+    send(offset);
   }
 }
 

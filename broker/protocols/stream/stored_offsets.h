@@ -45,13 +45,14 @@ class StoredOffsets {
     std::uint32_t calls = 0;  // That have no answer yet.
     Shard::Clock::time_point came_at{};
     bool follows_pause = false;
-    std::uint64_t sent = 0;  // The value of the last call.
+    std::uint64_t sent = 0;   // The value of the last call.
+    bool has_failed = false;  // A call has failed, and the later ones have relied on it.
   };
   using ByNames = std::map<Names, Offset>;
 
   // Returns the next offset, because it forgets this one if it has nothing more to do.
   ByNames::iterator send(ByNames::iterator offset);
-  void take_answer(ByNames::iterator offset, bool is_stored);
+  void take_answer(ByNames::iterator offset, std::uint64_t value, bool is_stored);
 
   ClientScope& client_;
   BackgroundCalls& calls_;
