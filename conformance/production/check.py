@@ -48,12 +48,15 @@ class Authority:
         (self.folder / "new").write_bytes(content)
         (self.folder / "new").rename(self.store / name)
 
-    def admits(self, name):
+    def dial(self):
+        return socket.create_connection(("127.0.0.1", self.port), PATIENCE)
+
+    def admits(self, name, dialled=None):
         context = ssl.create_default_context(cafile=self.folder / "ca.pem")
         if name:
             context.load_cert_chain(self.folder / f"{name}.pem", self.folder / f"{name}.key")
         with (contextlib.suppress(ssl.SSLError, ConnectionResetError, BrokenPipeError),
-              socket.create_connection(("127.0.0.1", self.port), PATIENCE) as plain,
+              dialled or self.dial() as plain,
               context.wrap_socket(plain, server_hostname="localhost") as client):
             client.sendall(b"AMQP\0\0\x09\x01")
             return client.recv(1) == b"\x01"
@@ -113,9 +116,11 @@ def lists_in_directory():
             ca.publish("ca.crl", revocation_list(ca.folder, "ca", "client").replace(b"\n", b"\r\n"))
             reload_now(broker)
             until("the list", lambda: ca.admitted("client", "server") == ["server"], 0.2)
+            early = ca.dial()
             ca.publish("ca.crl", der_of(revocation_list(ca.folder, "ca", "server")))
             reload_now(broker)
             until("the next list", lambda: ca.admitted("client", "server") == ["client"], 0.2)
+            assert not ca.admits("server", early), "an open connection has kept the earlier list"
 
 
 @check("a revocation holds despite a delta list, the trust store, a stray file and damage to its own file")

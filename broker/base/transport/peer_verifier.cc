@@ -231,28 +231,39 @@ SetupResult<std::set<Fingerprint>> read_trust_store(const std::string& directory
   return last_read[directory];
 }
 
-// OpenSSL has loaded these lists from the file of the authorities. From now on it sees them only
-// among the others, so that the same rules apply to all lists.
-RevocationLists take_over_lists(X509_STORE* store) {
+// OpenSSL has loaded these lists from the file of the authorities. The context gets a store without
+// them, so that the same rules apply to all lists, and a connection does not keep them in memory.
+SetupResult<RevocationLists> take_over_lists(SSL_CTX* context) {
+  std::unique_ptr<X509_STORE, decltype(&X509_STORE_free)> store(X509_STORE_new(), X509_STORE_free);
+  if (!store) return SetupError{take_openssl_error()};
   RevocationLists lists;
-  const STACK_OF(X509_OBJECT)* const objects = X509_STORE_get0_objects(store);
+  const STACK_OF(X509_OBJECT)* const objects =
+      X509_STORE_get0_objects(SSL_CTX_get_cert_store(context));
   for (int n = 0; n < sk_X509_OBJECT_num(objects); ++n) {
-    X509_CRL* const list = X509_OBJECT_get0_X509_CRL(sk_X509_OBJECT_value(objects, n));
-    if (!list) continue;
-    X509_CRL_up_ref(list);
-    lists.push_back(std::make_shared<const RevocationList>(list));
+    const X509_OBJECT* const object = sk_X509_OBJECT_value(objects, n);
+    if (X509_CRL* const list = X509_OBJECT_get0_X509_CRL(object)) {
+      X509_CRL_up_ref(list);
+      lists.push_back(std::make_shared<const RevocationList>(list));
+    } else if (X509_STORE_add_cert(store.get(), X509_OBJECT_get0_X509(object)) != 1) {
+      return SetupError{take_openssl_error()};
+    }
   }
-  X509_STORE_set_lookup_crls(
-      store,
-      [](const X509_STORE_CTX*, const X509_NAME*) -> STACK_OF(X509_CRL) * { return nullptr; });
+  SSL_CTX_set_cert_store(context, store.release());
   return lists;
 }
 
-// A context owns one of these. A handshake keeps the verifier with which it has begun.
+// The successive contexts of a listener share one of these. A verification keeps the PeerVerifier
+// with which it has begun.
 class ReloadableVerifier {
  public:
   ReloadableVerifier(PeerRules rules, RevocationLists of_authorities)
       : rules_(std::move(rules)), of_authorities_(std::move(of_authorities)) {}
+
+  void replace_content_with(const ReloadableVerifier& other) {
+    of_authorities_ = other.of_authorities_;
+    of_changed_authorities_ = other.of_changed_authorities_;
+    use(other.current());
+  }
 
   // Adds the lists that the file of the authorities has now. Without any, the last ones stay.
   void read_authorities_again(const std::string& file) {
@@ -269,10 +280,8 @@ class ReloadableVerifier {
     if (!found) return found.error();
     lists.insert(lists.end(), found->begin(), found->end());
     lists.insert(lists.end(), of_authorities_.begin(), of_authorities_.end());
-    auto next = std::make_shared<const PeerVerifier>(
-        PeerVerifier{rules_, std::move(lists), std::move(*trusted)});
-    const std::lock_guard lock(mutex_);
-    current_.swap(next);
+    use(std::make_shared<const PeerVerifier>(
+        PeerVerifier{rules_, std::move(lists), std::move(*trusted)}));
     return warnings;
   }
 
@@ -282,23 +291,31 @@ class ReloadableVerifier {
   }
 
  private:
+  // The previous lists are freed outside the lock.
+  void use(std::shared_ptr<const PeerVerifier> next) {
+    const std::lock_guard lock(mutex_);
+    current_.swap(next);
+  }
+
   const PeerRules rules_;
-  const RevocationLists of_authorities_;
-  RevocationLists of_changed_authorities_;  // Only the reloading thread uses these.
+  RevocationLists of_authorities_,
+      of_changed_authorities_;  // Only the reloading thread uses these.
   mutable std::mutex mutex_;
   std::shared_ptr<const PeerVerifier> current_;  // Is guarded by mutex_.
 };
 
+using SharedVerifier = std::shared_ptr<ReloadableVerifier>;
+
 int verify_peer(X509_STORE_CTX* verification, void* verifier) {
   ERR_set_mark();
-  const int error = static_cast<ReloadableVerifier*>(verifier)->current()->verify(verification);
+  const int error = (*static_cast<SharedVerifier*>(verifier))->current()->verify(verification);
   ERR_pop_to_mark();
   X509_STORE_CTX_set_error(verification, error);
   return error == X509_V_OK;
 }
 
 void free_verifier(void*, void* verifier, CRYPTO_EX_DATA*, int, long, void*) {
-  delete static_cast<ReloadableVerifier*>(verifier);
+  delete static_cast<SharedVerifier*>(verifier);
 }
 
 int verifier_slot() {
@@ -306,13 +323,20 @@ int verifier_slot() {
   return kSlot;
 }
 
+// Returns null if the context has no rules.
+SharedVerifier* verifier_of(const SSL_CTX* context) {
+  return static_cast<SharedVerifier*>(SSL_CTX_get_ex_data(context, verifier_slot()));
+}
+
 }  // namespace
 
 SetupResult<std::vector<std::string>> use_peer_rules(SSL_CTX* context, const PeerRules& rules) {
   if (rules == PeerRules()) return std::vector<std::string>();
-  auto verifier =
-      std::make_unique<ReloadableVerifier>(rules, take_over_lists(SSL_CTX_get_cert_store(context)));
-  auto warnings = verifier->load();
+  auto lists = take_over_lists(context);
+  if (!lists) return lists.error();
+  auto verifier = std::make_unique<SharedVerifier>(
+      std::make_shared<ReloadableVerifier>(rules, std::move(*lists)));
+  auto warnings = (*verifier)->load();
   if (!warnings) return warnings;
   if (SSL_CTX_set_ex_data(context, verifier_slot(), verifier.get()) != 1)
     return SetupError{take_openssl_error()};
@@ -326,12 +350,19 @@ SetupResult<std::vector<std::string>> use_peer_rules(SSL_CTX* context, const Pee
 }
 
 std::vector<std::string> reload_peer_rules(SSL_CTX* context, const std::string& authority_file) {
-  auto* const verifier =
-      static_cast<ReloadableVerifier*>(SSL_CTX_get_ex_data(context, verifier_slot()));
+  const SharedVerifier* const verifier = verifier_of(context);
   if (!verifier) return {};
-  verifier->read_authorities_again(authority_file);
-  const auto warnings = verifier->load();
+  (*verifier)->read_authorities_again(authority_file);
+  const auto warnings = (*verifier)->load();
   return warnings ? *warnings : std::vector{warnings.error().reason};
+}
+
+void share_peer_rules(SSL_CTX* earlier, SSL_CTX* next) {
+  const SharedVerifier* const shared = verifier_of(earlier);
+  if (!shared) return;
+  SharedVerifier& loaded = *verifier_of(next);
+  (*shared)->replace_content_with(*loaded);
+  loaded = *shared;
 }
 
 }  // namespace coney

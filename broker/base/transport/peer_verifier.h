@@ -19,4 +19,9 @@ SetupResult<std::vector<std::string>> use_peer_rules(ssl_ctx_st* context, const 
 // other threads may be using. Returns the warnings.
 std::vector<std::string> reload_peer_rules(ssl_ctx_st* context, const std::string& authority_file);
 
+// Makes `earlier` and its predecessors use the lists and the trust store of `next` and of its
+// successors. Open connections keep their contexts, and would otherwise keep every version.
+// REQUIRES: both contexts have the same rules, and no other thread uses `next` yet.
+void share_peer_rules(ssl_ctx_st* earlier, ssl_ctx_st* next);
+
 }  // namespace coney

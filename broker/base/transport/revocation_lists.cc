@@ -70,6 +70,7 @@ struct DownloadedLists {
   RevocationLists latest;
   // Earlier lists stay until one supersedes them. The newest come first.
   RevocationLists retained;
+  bool has_dropped_one = false;  // It was in force, and nothing has superseded it.
 
   RevocationLists all() const {
     RevocationLists lists = latest;
@@ -98,8 +99,15 @@ SetupResult<DownloadedLists> renew_lists(const DownloadedLists& cached, Revocati
         found, [&](const auto& list) { return supersedes(*list, *earlier, issuers); });
   });
   constexpr std::size_t kMostRetained = 16;  // Each new base of a delta list leaves one behind.
-  if (retained.size() > kMostRetained) retained.resize(kMostRetained);
-  return DownloadedLists{std::move(found), std::move(retained)};
+  // A list that is in force, or will be soon, must outlast those with later dates.
+  while (retained.size() > kMostRetained) {
+    const auto postdated = std::ranges::find_if(retained, &RevocationList::is_postdated);
+    if (postdated == retained.end()) break;
+    retained.erase(postdated);
+  }
+  const bool drops = retained.size() > kMostRetained;
+  if (drops) retained.resize(kMostRetained);
+  return DownloadedLists{std::move(found), std::move(retained), drops};
 }
 
 SetupResult<DownloadedLists> fetch_lists(const std::string& url, std::chrono::milliseconds timeout,
@@ -200,6 +208,9 @@ class ListDownloads {
     if (found) {
       download.lists = *found;
       download.lists_from = download.began;
+      if (found->has_dropped_one)
+        warnings_.push_back("no later list covers the 16 earlier revocation lists of " +
+                            without_login_and_query(url) + ", so the oldest no longer counts");
     } else if (!download.has_failed) {
       warnings_.push_back("cannot download the revocation list " + without_login_and_query(url) +
                           ": " + found.error().reason);

@@ -176,7 +176,8 @@ bool is_as_recent(const RevocationList& list, const RevocationList& earlier) {
 
 bool supersedes(const RevocationList& list, const RevocationList& earlier,
                 const IssuerCertificates& issuers) {
-  return is_as_recent(list, earlier) && !list.is_postdated() &&
+  return is_as_recent(list, earlier) &&
+         (!list.is_postdated() || compare_list_dates(list, earlier) == 0) &&
          is_no_narrower(list, earlier, NID_delta_crl) && covers_partition_of(list, earlier) &&
          have_same_signer(list, earlier, issuers);
 }

@@ -42,8 +42,8 @@ bool is_signed_by_any(const RevocationList& list, const IssuerCertificates& issu
 // Whether `list` is no older than `earlier`, and is complete if `earlier` is complete.
 bool is_as_recent(const RevocationList& list, const RevocationList& earlier);
 
-// Whether `list` is as recent as `earlier`, is valid already, and has its key and covers its
-// partition. A delta list covers only a delta list with the same base.
+// Whether `list` is as recent as `earlier`, is valid already or has the same date, and has its
+// key and covers its partition. A delta list covers only a delta list with the same base.
 bool supersedes(const RevocationList& list, const RevocationList& earlier,
                 const IssuerCertificates& issuers);
 

@@ -1,6 +1,11 @@
 #include "broker/base/transport/tls_credentials.h"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <sys/stat.h>
+
+#include <algorithm>
+#include <utility>
 
 #include "broker/base/transport/der_files.h"
 #include "broker/base/transport/peer_verifier.h"
@@ -16,30 +21,43 @@ SetupResult<std::unique_ptr<TlsCredentials>> TlsCredentials::open(TlsOptions opt
       new TlsCredentials(std::move(options), files, std::move(*context)));
 }
 
+TlsCredentials::TlsCredentials(TlsOptions options, FileStates files,
+                               std::shared_ptr<const TlsContext> context)
+    : options_(std::move(options)),
+      files_(std::move(files)),
+      problems_(context->warnings()),
+      current_(std::move(context)) {}
+
 std::shared_ptr<const TlsContext> TlsCredentials::current() const {
   std::lock_guard lock(mutex_);
   return current_;
 }
 
-TlsReloadResult TlsCredentials::reload_if_changed() {
+bool TlsCredentials::have_files_changed(Clock::time_point now) {
   FileStates files{states_of(options_), files_.trusted};
   const PeerRules& peers = options_.peers;
-  if (const auto now = std::chrono::steady_clock::now();
-      peers.trust_interval.count() != 0 && now >= trusted_at_ + peers.trust_interval) {
+  if (peers.trust_interval.count() != 0 && now >= trusted_at_ + peers.trust_interval) {
     files.trusted = states_in(peers.trust_directory);
     trusted_at_ = now;
   }
-  if (files == files_) return {};
-  files_ = files;
+  return std::exchange(files_, files) != files;
+}
+
+TlsReloadResult TlsCredentials::reload_if_changed() {
+  const Clock::time_point now = Clock::now();
+  const bool has_changed = have_files_changed(now);
+  if (!has_changed && (problems_.empty() || now < retry_at_)) return {};
+  if (has_changed) changed_at_ = now;
+  retry_at_ = now + std::min<Clock::duration>(now - changed_at_, std::chrono::minutes(1));
   SetupResult<std::shared_ptr<const TlsContext>> context = TlsContext::load(options_);
-  if (!context) {
-    // A fault in the server's own files must not delay a revocation.
-    std::string reason = context.error().reason;
-    for (const std::string& warning :
-         reload_peer_rules(current()->native(), options_.ca_certificate_file))
-      reason.append("; ").append(warning);
-    return {TlsReload::kFailed, std::move(reason)};
-  }
+  // A fault in the server's own files must not delay a revocation.
+  std::vector<std::string> problems =
+      context ? (*context)->warnings()
+              : reload_peer_rules(current()->native(), options_.ca_certificate_file);
+  if (!context) problems.insert(problems.begin(), context.error().reason);
+  if (std::exchange(problems_, problems) == problems && !has_changed) return {};
+  if (!context) return {TlsReload::kFailed, fmt::to_string(fmt::join(problems, "; "))};
+  share_peer_rules(current()->native(), (*context)->native());
   std::lock_guard lock(mutex_);
   current_ = std::move(*context);
   return {TlsReload::kReloaded, {}};

@@ -28,7 +28,8 @@ class TlsCredentials {
   std::shared_ptr<const TlsContext> current() const;
 
   // Loads the files again when one of them was replaced or written since the last try. When that
-  // fails, the old context stays and the reason is told once, not again until a file changes.
+  // fails, the old context stays and the reason is told once. A failure or a warning may pass, as a
+  // lack of descriptors does, so further tries follow at intervals that grow to a minute.
   // One thread only (a timer's); it reads files.
   TlsReloadResult reload_if_changed();
 
@@ -40,8 +41,11 @@ class TlsCredentials {
     bool operator==(const FileStates&) const = default;
   };
 
-  TlsCredentials(TlsOptions options, FileStates files, std::shared_ptr<const TlsContext> context)
-      : options_(std::move(options)), files_(std::move(files)), current_(std::move(context)) {}
+  using Clock = std::chrono::steady_clock;
+
+  TlsCredentials(TlsOptions options, FileStates files, std::shared_ptr<const TlsContext> context);
+
+  bool have_files_changed(Clock::time_point now);
 
   static FileState state_of(const std::string& file);
   static std::vector<FileState> states_in(const std::string& directory);
@@ -50,7 +54,8 @@ class TlsCredentials {
 
   const TlsOptions options_;
   FileStates files_;  // as they were before the last try to load them
-  std::chrono::steady_clock::time_point trusted_at_ = std::chrono::steady_clock::now();
+  Clock::time_point trusted_at_ = Clock::now(), changed_at_ = trusted_at_, retry_at_{};
+  std::vector<std::string> problems_;  // The warnings and the error of the last try.
   mutable std::mutex mutex_;
   std::shared_ptr<const TlsContext> current_;  // guarded by mutex_
 };

@@ -1,6 +1,7 @@
 #include "broker/base/transport/tls_context.h"
 
 #include <gtest/gtest.h>
+#include <sys/resource.h>
 
 #include <atomic>
 #include <thread>
@@ -173,6 +174,21 @@ TEST(TlsCredentials, ABrokenFileKeepsTheOldContextAndIsToldOnce) {
     EXPECT_EQ(test.credentials->reload_if_changed().outcome, TlsReload::kUnchanged);
     EXPECT_EQ(served_serial(*test.credentials->current()), serial_of(test.files.server));
   }
+}
+
+TEST(TlsCredentials, ALoadThatLackedDescriptorsIsRepeated) {
+  Credentials test;
+  const Identity renewed = make_identity("localhost", &test.files.authority);
+  test.replace(renewed);
+  rlimit usual{};
+  ASSERT_EQ(getrlimit(RLIMIT_NOFILE, &usual), 0);
+  const rlimit none{0, usual.rlim_max};
+  ASSERT_EQ(setrlimit(RLIMIT_NOFILE, &none), 0);
+  const TlsReload outcome = test.credentials->reload_if_changed().outcome;
+  ASSERT_EQ(setrlimit(RLIMIT_NOFILE, &usual), 0);
+  EXPECT_EQ(outcome, TlsReload::kFailed);
+  EXPECT_EQ(test.credentials->reload_if_changed().outcome, TlsReload::kReloaded);
+  EXPECT_EQ(served_serial(*test.credentials->current()), serial_of(renewed));
 }
 
 TEST(TlsCredentials, ACertificateWithoutItsKeyYetWaitsForIt) {
