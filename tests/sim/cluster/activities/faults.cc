@@ -178,8 +178,7 @@ void lose_log_files(World& world, Dice& dice) {
     const std::string path = "/data/wal/" + entry.substr(0, entry.find('-'));
     if (!disk.find(path) || (!loses_all && dice.one_in(2))) continue;
     note("removes {} at {}", path, node->name());
-    disk.remove(path);
-    has_removed = true;
+    has_removed |= disk.remove(path) == 0;  // A failing disk refuses.
   }
   let_it_last(world, dice);
   claim.reset();
