@@ -123,6 +123,23 @@ def lists_in_directory():
             assert not ca.admits("server", early), "an open connection has kept the earlier list"
 
 
+@check("an authority that is removed with its list admits nobody on a socket from before")
+def removed_authority():
+    with authority() as ca:
+        before = (ca.folder / "ca.pem").read_bytes()
+        root = ca.another_root("root")
+        revoked = root.leaf()
+        ca.add_to_authorities(root.list(1, 1, [(revoked, COMPROMISE)]))
+        with Broker(settings=ca.checking_lists("best_effort")) as broker:
+            early, also_early = ca.dial(), ca.dial()
+            assert not ca.admits(revoked.file)
+            (ca.folder / "next.pem").write_bytes(before)
+            (ca.folder / "next.pem").rename(ca.folder / "ca.pem")
+            reload_now(broker)
+            await_line(broker, "certificates reloaded")
+            expect((ca.admits(revoked.file, early), ca.admits("client", also_early)), (False, True))
+
+
 @check("a revocation holds despite a delta list, the trust store, a stray file and damage to its own file")
 def lasting_revocations():
     with authority() as ca, tempfile.TemporaryDirectory() as trusted:
@@ -226,7 +243,7 @@ def failed_reloads():
             expect(ca.admitted_holders(clients), ["valid"])
 
 
-@check("an older list, a forged list or a delta list with a missing base does not replace a download")
+@check("an older, forged or postdated list, or a delta list with a missing base, does not displace a download")
 def wrong_downloads():
     with authority() as ca:
         server = serve_files(ca.store)
@@ -240,12 +257,17 @@ def wrong_downloads():
         earlier, later = (root.leaf(f"freshestCRL=URI:{url}/rolled") for _ in range(2))
         clients["in an earlier delta"] = earlier
         ca.publish("rolled", root.list(2, 5, [(earlier, COMPROMISE)], [DELTA], lasts=1))
+        postdated = root.leaf(f"crlDistributionPoints=URI:{url}/postdated")
+        clients["before a postdated list"] = root.leaf(f"crlDistributionPoints=URI:{url}/postdated")
+        ca.publish("postdated", b"".join(root.list(30 - age, age, [(clients["before a postdated list"], HOLD)], lasts=1)
+                                         for age in range(2, 20)))
         with Broker(settings=[*ca.settings, "ssl_options.crl_check = best_effort",
                               "ssl_options.crl_sources.1 = http"]) as broker:
             until("the downloads", lambda: not ca.admitted_holders(clients), 0.2)
             for name, content in (wrong | {"renewed": root.list(3, 1)}).items():
                 ca.publish(name, content)
             ca.publish("rolled", root.list(4, 1, [(later, COMPROMISE)], [DELTA_OF_LATER_BASE]))
+            ca.publish("postdated", root.list(30, -5, [(postdated, COMPROMISE)]))
 
             def has_renewed():
                 admitted = ca.admitted_holders(clients)
@@ -253,8 +275,12 @@ def wrong_downloads():
                 return "renewed" in admitted and all(f"{url}/{name}: " in broker.log.read_text() for name in wrong)
 
             until("the renewals", has_renewed, 0.5, PATIENCE + 10)
-            until("the next delta list", lambda: not ca.admitted_holders({"later": later}), 0.2)
+            until("the next lists", lambda: not ca.admitted_holders({"later": later, "postdated": postdated}), 0.2)
             expect(ca.admitted_holders(clients), ["renewed"])
+            (ca.folder / "ca.pem").touch()  # The reload is to leave a line.
+            reload_now(broker)
+            await_line(broker, "certificates reloaded")
+            assert "no later list covers" not in broker.log.read_text(), "lists that have superseded each other were kept"
         server.shutdown()
 
 

@@ -2,6 +2,7 @@
 
 #include <openssl/err.h>
 #include <openssl/pem.h>
+#include <sys/stat.h>
 
 #include <algorithm>
 #include <filesystem>
@@ -37,6 +38,18 @@ SetupResult<std::vector<std::string>> split_der(std::string_view bytes) {
 }
 
 }  // namespace
+
+FileState state_of_file(const std::string& file) {
+  struct stat status{};
+  if (file.empty() || ::stat(file.c_str(), &status) != 0) return {};
+  return {static_cast<std::int64_t>(status.st_dev),
+          static_cast<std::int64_t>(status.st_ino),
+          status.st_size,
+          status.st_mtim.tv_sec,
+          status.st_mtim.tv_nsec,
+          status.st_ctim.tv_sec,
+          status.st_ctim.tv_nsec};
+}
 
 SetupResult<std::vector<std::string>> files_in(const std::string& directory) {
   namespace fs = std::filesystem;

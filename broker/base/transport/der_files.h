@@ -1,6 +1,8 @@
 // Reads directories of certificates or revocation lists, in PEM or DER. Any thread.
 #pragma once
 
+#include <array>
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -10,6 +12,10 @@
 namespace coney {
 
 inline constexpr std::size_t kLargestDerFile = std::size_t{64} << 20;
+
+// What stat() says of a file: device, inode, size, mtime and ctime. A missing file has zeros.
+using FileState = std::array<std::int64_t, 7>;
+FileState state_of_file(const std::string& file);
 
 // The regular files and the broken symbolic links, sorted. Hidden files are left out, because
 // editors and Kubernetes keep copies under such names.

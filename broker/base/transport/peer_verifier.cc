@@ -23,11 +23,14 @@ namespace {
 using Fingerprint = std::array<unsigned char, SHA256_DIGEST_LENGTH>;
 using Verification = std::unique_ptr<X509_STORE_CTX, decltype(&X509_STORE_CTX_free)>;
 
+using Authorities = std::shared_ptr<X509_STORE>;
+
 // OpenSSL runs each verification only once. Returns null without memory.
-Verification another_verification(X509_STORE_CTX* like, unsigned long flags) {
+Verification another_verification(X509_STORE_CTX* like, unsigned long flags,
+                                  X509_STORE* authorities = nullptr) {
   Verification made(X509_STORE_CTX_new(), X509_STORE_CTX_free);
   if (!made ||
-      X509_STORE_CTX_init(made.get(), X509_STORE_CTX_get0_store(like),
+      X509_STORE_CTX_init(made.get(), authorities ? authorities : X509_STORE_CTX_get0_store(like),
                           X509_STORE_CTX_get0_cert(like),
                           X509_STORE_CTX_get0_untrusted(like)) != 1 ||
       X509_VERIFY_PARAM_set1(X509_STORE_CTX_get0_param(made.get()),
@@ -88,10 +91,20 @@ void drop_lists_of_namesakes(const X509_NAME* name, STACK_OF(X509) * chain,
 // The methods return OpenSSL's X509_V_* codes.
 struct PeerVerifier {
   PeerRules rules;
+  Authorities authorities;
   RevocationLists lists{};
   std::set<Fingerprint> trusted{};
 
   int verify(X509_STORE_CTX* verification) const {
+    // A socket from before a reload has an earlier context, whose authorities may lack their lists.
+    if (X509_STORE_CTX_get0_store(verification) != authorities.get()) {
+      const Verification again = another_verification(verification, 0, authorities.get());
+      return again ? verify_chain(again.get()) : X509_V_ERR_OUT_OF_MEM;
+    }
+    return verify_chain(verification);
+  }
+
+  int verify_chain(X509_STORE_CTX* verification) const {
     const int error = outcome_of(verification);
     if (error != X509_V_OK) return verify_by_trust_store(verification, error);
     return rules.revocation == PeerRules::Revocation::kNone ? error
@@ -256,10 +269,13 @@ SetupResult<RevocationLists> take_over_lists(SSL_CTX* context) {
 // with which it has begun.
 class ReloadableVerifier {
  public:
-  ReloadableVerifier(PeerRules rules, RevocationLists of_authorities)
-      : rules_(std::move(rules)), of_authorities_(std::move(of_authorities)) {}
+  ReloadableVerifier(PeerRules rules, Authorities authorities, RevocationLists of_authorities)
+      : rules_(std::move(rules)),
+        authorities_(std::move(authorities)),
+        of_authorities_(std::move(of_authorities)) {}
 
   void replace_content_with(const ReloadableVerifier& other) {
+    authorities_ = other.authorities_;
     of_authorities_ = other.of_authorities_;
     of_changed_authorities_ = other.of_changed_authorities_;
     use(other.current());
@@ -281,7 +297,7 @@ class ReloadableVerifier {
     lists.insert(lists.end(), found->begin(), found->end());
     lists.insert(lists.end(), of_authorities_.begin(), of_authorities_.end());
     use(std::make_shared<const PeerVerifier>(
-        PeerVerifier{rules_, std::move(lists), std::move(*trusted)}));
+        PeerVerifier{rules_, authorities_, std::move(lists), std::move(*trusted)}));
     return warnings;
   }
 
@@ -298,8 +314,9 @@ class ReloadableVerifier {
   }
 
   const PeerRules rules_;
-  RevocationLists of_authorities_,
-      of_changed_authorities_;  // Only the reloading thread uses these.
+  // Only the reloading thread uses these three.
+  Authorities authorities_;
+  RevocationLists of_authorities_, of_changed_authorities_;
   mutable std::mutex mutex_;
   std::shared_ptr<const PeerVerifier> current_;  // Is guarded by mutex_.
 };
@@ -334,8 +351,10 @@ SetupResult<std::vector<std::string>> use_peer_rules(SSL_CTX* context, const Pee
   if (rules == PeerRules()) return std::vector<std::string>();
   auto lists = take_over_lists(context);
   if (!lists) return lists.error();
-  auto verifier = std::make_unique<SharedVerifier>(
-      std::make_shared<ReloadableVerifier>(rules, std::move(*lists)));
+  X509_STORE* const store = SSL_CTX_get_cert_store(context);
+  X509_STORE_up_ref(store);
+  auto verifier = std::make_unique<SharedVerifier>(std::make_shared<ReloadableVerifier>(
+      rules, Authorities(store, X509_STORE_free), std::move(*lists)));
   auto warnings = (*verifier)->load();
   if (!warnings) return warnings;
   if (SSL_CTX_set_ex_data(context, verifier_slot(), verifier.get()) != 1)

@@ -12,6 +12,7 @@
 #include <future>
 #include <map>
 #include <mutex>
+#include <optional>
 #include <thread>
 #include <tuple>
 #include <utility>
@@ -70,7 +71,7 @@ struct DownloadedLists {
   RevocationLists latest;
   // Earlier lists stay until one supersedes them. The newest come first.
   RevocationLists retained;
-  bool has_dropped_one = false;  // It was in force, and nothing has superseded it.
+  bool has_dropped_one = false;  // Nothing has superseded it.
 
   RevocationLists all() const {
     RevocationLists lists = latest;
@@ -93,20 +94,20 @@ SetupResult<DownloadedLists> renew_lists(const DownloadedLists& cached, Revocati
     if (!earlier->is_postdated() && std::ranges::none_of(found, follows))
       return SetupError{"it is older than the list in use, or is only a delta list"};
   }
-  RevocationLists retained = cached.all();
-  std::erase_if(retained, [&](const auto& earlier) {
-    return std::ranges::any_of(
-        found, [&](const auto& list) { return supersedes(*list, *earlier, issuers); });
-  });
+  // A list that was postdated at its download supersedes the earlier ones only later.
+  RevocationLists retained;
+  for (const auto& earlier : cached.all()) {
+    const auto covers = [&](const auto& list) { return supersedes(*list, *earlier, issuers); };
+    if (std::ranges::none_of(found, covers) && std::ranges::none_of(retained, covers))
+      retained.push_back(earlier);
+  }
   constexpr std::size_t kMostRetained = 16;  // Each new base of a delta list leaves one behind.
+  const bool drops = retained.size() > kMostRetained;
   // A list that is in force, or will be soon, must outlast those with later dates.
   while (retained.size() > kMostRetained) {
     const auto postdated = std::ranges::find_if(retained, &RevocationList::is_postdated);
-    if (postdated == retained.end()) break;
-    retained.erase(postdated);
+    retained.erase(postdated == retained.end() ? std::prev(postdated) : postdated);
   }
-  const bool drops = retained.size() > kMostRetained;
-  if (drops) retained.resize(kMostRetained);
   return DownloadedLists{std::move(found), std::move(retained), drops};
 }
 
@@ -210,7 +211,7 @@ class ListDownloads {
       download.lists_from = download.began;
       if (found->has_dropped_one)
         warnings_.push_back("no later list covers the 16 earlier revocation lists of " +
-                            without_login_and_query(url) + ", so the oldest no longer counts");
+                            without_login_and_query(url) + ", so one of them is dropped");
     } else if (!download.has_failed) {
       warnings_.push_back("cannot download the revocation list " + without_login_and_query(url) +
                           ": " + found.error().reason);
@@ -259,17 +260,26 @@ std::vector<std::string> distribution_points_of(const X509* certificate, int ext
   return urls;
 }
 
-using ListsByFile = std::map<std::string, RevocationLists>;
+struct ListFile {
+  std::optional<FileState> state;  // Before the last reading, if that has succeeded.
+  RevocationLists lists;
+};
+using ListsByFile = std::map<std::string, ListFile>;
 
 ListsByFile read_list_files(const std::vector<std::string>& files, ListsByFile earlier,
                             std::vector<std::string>& warnings) {
   ListsByFile lists;
   for (const std::string& file : files) {
-    const FoundLists found = read_list_file(file);
-    const RevocationLists& kept = lists[file] = found ? *found : earlier[file];
-    if (found) continue;
-    warnings.push_back("cannot use the revocation list " + found.error().reason +
-                       (kept.empty() ? "" : "; its earlier content remains in use"));
+    ListFile& kept = lists[file] = std::move(earlier[file]);
+    const FileState state = state_of_file(file);
+    if (kept.state == state) continue;
+    if (const FoundLists found = read_list_file(file)) {
+      kept = {state, *found};
+    } else {
+      kept.state.reset();
+      warnings.push_back("cannot use the revocation list " + found.error().reason +
+                         (kept.lists.empty() ? "" : "; its earlier content remains in use"));
+    }
   }
   return lists;
 }
@@ -299,7 +309,7 @@ SetupResult<RevocationLists> read_revocation_lists(const std::vector<std::string
       return files.error();
     }
     for (const auto& [file, kept] : last_read[directory])
-      lists.insert(lists.end(), kept.begin(), kept.end());
+      lists.insert(lists.end(), kept.lists.begin(), kept.lists.end());
   }
   return lists;
 }

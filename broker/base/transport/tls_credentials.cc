@@ -2,12 +2,10 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <sys/stat.h>
 
 #include <algorithm>
 #include <utility>
 
-#include "broker/base/transport/der_files.h"
 #include "broker/base/transport/peer_verifier.h"
 
 namespace coney {
@@ -63,30 +61,19 @@ TlsReloadResult TlsCredentials::reload_if_changed() {
   return {TlsReload::kReloaded, {}};
 }
 
-TlsCredentials::FileState TlsCredentials::state_of(const std::string& file) {
-  struct stat status{};
-  if (file.empty() || ::stat(file.c_str(), &status) != 0) return {};
-  return {static_cast<std::int64_t>(status.st_dev),
-          static_cast<std::int64_t>(status.st_ino),
-          status.st_size,
-          status.st_mtim.tv_sec,
-          status.st_mtim.tv_nsec,
-          status.st_ctim.tv_sec,
-          status.st_ctim.tv_nsec};
-}
-
-std::vector<TlsCredentials::FileState> TlsCredentials::states_in(const std::string& directory) {
+std::vector<FileState> TlsCredentials::states_in(const std::string& directory) {
   if (directory.empty()) return {};
-  std::vector<FileState> states{state_of(directory)};
+  std::vector<FileState> states{state_of_file(directory)};
   if (const auto files = files_in(directory)) {
-    for (const std::string& file : *files) states.push_back(state_of(file));
+    for (const std::string& file : *files) states.push_back(state_of_file(file));
   }
   return states;
 }
 
-std::vector<TlsCredentials::FileState> TlsCredentials::states_of(const TlsOptions& options) {
-  std::vector<FileState> states{state_of(options.certificate_file), state_of(options.key_file),
-                                state_of(options.ca_certificate_file)};
+std::vector<FileState> TlsCredentials::states_of(const TlsOptions& options) {
+  std::vector<FileState> states{state_of_file(options.certificate_file),
+                                state_of_file(options.key_file),
+                                state_of_file(options.ca_certificate_file)};
   for (const std::string& directory : options.peers.crl_directories) {
     for (const FileState& state : states_in(directory)) states.push_back(state);
   }

@@ -3,11 +3,11 @@
 // sessions that exist keep theirs. One of the few objects that threads share: current() takes a
 // mutex for the time of a pointer copy, once per accepted connection.
 
-#include <array>
 #include <memory>
 #include <mutex>
 #include <string>
 
+#include "broker/base/transport/der_files.h"
 #include "broker/base/transport/setup_error.h"
 #include "broker/base/transport/tls_context.h"
 
@@ -34,8 +34,6 @@ class TlsCredentials {
   TlsReloadResult reload_if_changed();
 
  private:
-  // What stat() says of a file: device, inode, size, mtime, ctime.
-  using FileState = std::array<std::int64_t, 7>;
   struct FileStates {
     std::vector<FileState> others, trusted;
     bool operator==(const FileStates&) const = default;
@@ -47,7 +45,6 @@ class TlsCredentials {
 
   bool have_files_changed(Clock::time_point now);
 
-  static FileState state_of(const std::string& file);
   static std::vector<FileState> states_in(const std::string& directory);
   // Leaves out the trust store, which may be large.
   static std::vector<FileState> states_of(const TlsOptions& options);
