@@ -64,6 +64,25 @@ def two_rewinds(first, second, _third):
         first.broker.process.send_signal(signal.SIGCONT)
 
 
+@across_nodes(streams.Place, "a second rewind follows a first one that has timed out and is stored after all")
+def rewind_after_timeout(first, *others):
+    client = first.writer()
+    client.store("s", "reader", 100)
+    expect(client.stored("s", "reader"), 100)
+    for place in others:
+        place.broker.process.send_signal(signal.SIGSTOP)
+    try:
+        client.store("s", "reader", 50)
+        client.store("s", "reader", 20)
+        time.sleep(58)  # A call to a stream times out after 55 s.
+    finally:
+        for place in others:
+            place.broker.process.send_signal(signal.SIGCONT)
+    await_view(EVERY_NODE)
+    viewer = first.connect()
+    until("the second rewind", lambda: viewer.stored("s", "reader") == 20)
+
+
 @across_nodes(streams.Place, "an active consumer that was replaced during a partition is told, and reads no more")
 def replaced_member(first, second, _third):
     new, old = first.writer(), second.connect()
@@ -207,6 +226,12 @@ def late_retained(first, second, _third):
     expect(new.subscribe("t").texts(1), ["new"])
 
 
+def leave(client):
+    """Sends DISCONNECT without waiting for the node."""
+    client.write(b"\xe0\0")
+    client.link.shutdown(socket.SHUT_WR)
+
+
 @across_nodes(Place, "a retained message behind an abandoned CONNECT does not replace another client's later one")
 def abandoned_retained(first, second, _third):
     new = first.connect("new")
@@ -218,9 +243,9 @@ def abandoned_retained(first, second, _third):
         old.write(packets.connect("old", user=f"{first.vhost}:guest", password="guest"))
         old.send("t", "stale", qos=0, retain=True)
         old.send("done", "x", qos=0)
-        old.link.shutdown(socket.SHUT_WR)
         time.sleep(1)  # Nodes cannot tell the order of messages that arrive at nearly the same time.
         new.publish("t", "new", retain=True)
+        leave(old)
     expect(new.texts(1), ["x"])
     expect(second.connect("viewer").subscribe("t").texts(1), ["new"])
 
@@ -241,6 +266,27 @@ def retained_behind_connect(first, second, third):
         second.broker.process.send_signal(signal.SIGCONT)
     expect(new.wait(Kind.CONNACK).code, 0)
     new.wait(Kind.PUBACK)
+    expect(viewer.subscribe("status").texts(1), ["online"])
+
+
+@across_nodes(Place, "a retained message replaces the previous connection's will, also if its client leaves at once")
+def retained_by_sleeper(first, second, third):
+    viewer = first.connect("viewer")
+    for client in (viewer, third.connect("neighbour"),
+                   second.connect("device", will=Will("status", "offline", retain=True))):
+        client.publish("status", "first", retain=True)
+    viewer.subscribe("done")
+    second.broker.process.send_signal(signal.SIGSTOP)
+    try:
+        new = third.dial()
+        new.write(packets.connect("device", user=f"{first.vhost}:guest", password="guest"))
+        new.send("status", "online", qos=0, retain=True)
+        new.send("done", "x", qos=0)
+        leave(new)
+        time.sleep(0.4)  # As above.
+    finally:
+        second.broker.process.send_signal(signal.SIGCONT)
+    expect(viewer.texts(1), ["x"])
     expect(viewer.subscribe("status").texts(1), ["online"])
 
 

@@ -180,14 +180,22 @@ bool MqttConnection::is_fresh(Shard::Clock::duration within) {
 }
 
 // The kernel dates only the last packet. If the client has given up, an early date breaks no
-// promise. Otherwise a PUBLISH that has waited for its own CONNECT follows the will that this has
-// caused.
-std::optional<Shard::Clock::time_point> MqttConnection::arrival_of_publish(std::uint8_t qos) {
+// promise. But a PUBLISH that has waited for its own CONNECT follows the will that this has caused.
+std::optional<Shard::Clock::time_point> MqttConnection::arrival_of_publish(std::uint8_t qos,
+                                                                           std::string_view topic) {
   if (!shard().is_in_cluster()) return std::nullopt;
   const Shard::Clock::duration delay = input_delay(), pause = shard().connections().recent_pause();
   const bool counts_pause = pause > delay && qos != 0 && peer_has_ended(transport().fd());
   const Shard::Clock::time_point came_at = shard().now() - (counts_pause ? pause : delay);
-  return came_at < accepted_at_ && !peer_has_ended(transport().fd()) ? accepted_at_ : came_at;
+  if (came_at >= accepted_at_) return came_at;
+  const bool follows_will = std::hash<std::string_view>()(topic) == earlier_will_topic_;
+  return follows_will || !peer_has_ended(transport().fd()) ? accepted_at_ : connect_came_at_;
+}
+
+void MqttConnection::note_claim(Shard::Clock::time_point connect_came_at,
+                                std::string_view earlier_will_topic) {
+  connect_came_at_ = connect_came_at;
+  earlier_will_topic_ = std::hash<std::string_view>()(earlier_will_topic);
 }
 
 void MqttConnection::accept(bool session_present, std::string_view properties) {

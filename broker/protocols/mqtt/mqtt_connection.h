@@ -39,7 +39,9 @@ class MqttConnection final : public ClientConnection {
   Claimant claimant();
   std::chrono::milliseconds age_of_connect();
   // When the present PUBLISH has arrived. A single node needs no date.
-  std::optional<Shard::Clock::time_point> arrival_of_publish(std::uint8_t qos);
+  std::optional<Shard::Clock::time_point> arrival_of_publish(std::uint8_t qos,
+                                                             std::string_view topic);
+  void note_claim(Shard::Clock::time_point connect_came_at, std::string_view earlier_will_topic);
   // The CONNECT has reached this machine within that time, and its client awaits the answer.
   bool is_fresh(Shard::Clock::duration within);
   void accept(bool session_present, std::string_view properties);
@@ -84,7 +86,8 @@ class MqttConnection final : public ClientConnection {
   std::optional<mqtt::Version> version_;
   std::optional<mqtt::Reason> closes_for_;
   std::uint32_t largest_packet_ = UINT32_MAX;  // That the client takes.
-  Shard::Clock::time_point accepted_at_{};
+  Shard::Clock::time_point connect_came_at_{}, accepted_at_{};
+  std::size_t earlier_will_topic_ = 0;  // Its hash, because every connection would keep the text.
   bool is_accepted_ = false;
   bool has_input_behind_connect_ = false;
   MqttTraffic traffic_;  // The part that the MqttService has not been given yet.

@@ -216,9 +216,10 @@ void MqttPublisher::hold(const mqtt::Publish& publish, const ConvertedPublish& c
     held.awaits_store = false;
     route_stored();
   });
-  const auto came_at = session_.connection().arrival_of_publish(publish.qos);
+  std::string topic = converted.topic();
+  const auto came_at = session_.connection().arrival_of_publish(publish.qos, topic);
   session_.hold().with_retained(
-      [topic = converted.topic(), message = held.message, stored, came_at](RetainedStore& store) {
+      [topic = std::move(topic), message = held.message, stored, came_at](RetainedStore& store) {
         store.put(topic, message, stored, came_at);
       });
 }

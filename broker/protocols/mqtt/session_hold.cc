@@ -69,6 +69,8 @@ void SessionHold::send_claim(const ClaimPtr& claim, const std::function<void(boo
       return claim_with_shares(claim, grant->unpermitted_shares, then);
     is_granted_ = true;
     record_ = std::move(grant->record);
+    session_.connection().note_claim(claim->made_at - std::chrono::milliseconds(claim->age),
+                                     grant->earlier_will_topic);
     is_retained_store_full_ = grant->is_retained_store_full;
     then(grant->is_present);
   };

@@ -1,5 +1,7 @@
 #include "broker/protocols/stream/stored_offsets.h"
 
+#include <algorithm>
+
 #include "broker/access/rules/super_streams.h"
 #include "broker/client/client_connection.h"
 #include "broker/protocols/stream/stream_lookup.h"
@@ -52,7 +54,7 @@ StoredOffsets::ByNames::iterator StoredOffsets::send(ByNames::iterator offset) {
     state.sent = state.value;
     calls_.ask(stream->id, {std::move(call)},
                [this, offset, value = state.value](const QueueAnswer& answer) {
-                 take_answer(offset, value, answer.status == QueueStatus::kOk);
+                 take_answer(offset, value, answer);
                });
   }
   return state.is_unsent || state.calls != 0 ? std::next(offset) : offsets_.erase(offset);
@@ -63,9 +65,23 @@ void StoredOffsets::note_known(const Names& names, std::uint64_t offset) {
   known_[names] = offset;
 }
 
-void StoredOffsets::take_answer(ByNames::iterator offset, std::uint64_t value, bool is_stored) {
+void StoredOffsets::take_answer(ByNames::iterator offset, std::uint64_t value,
+                                const QueueAnswer& answer) {
   Offset& state = offset->second;
-  state.has_failed = state.has_failed || !is_stored;
+  std::vector<std::uint64_t>& doubtful = state.doubtful;
+  const auto is_doubtful = [&](std::uint64_t each) {
+    return std::ranges::count(doubtful, each) != 0;
+  };
+  if (answer.status != QueueStatus::kOk) {
+    state.has_failed = true;
+    if (doubtful.size() < kMostDoubtful && !is_doubtful(value)) doubtful.push_back(value);
+  } else if (const auto found = answer.stream->value;
+             found && *found != value && is_doubtful(*found)) {
+    // The stream has stored a failed call after all, and may have taken it for a successor's.
+    state.has_failed = true;
+    note_known(offset->first, *found);
+    std::erase(doubtful, *found);
+  }
   if (!state.has_failed) note_known(offset->first, value);
   if (--state.calls != 0) return;  // A later value is on its way.
   if (std::exchange(state.has_failed, false)) {

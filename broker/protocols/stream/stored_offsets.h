@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "broker/client/client_scope.h"
 #include "broker/protocols/stream/background_calls.h"
@@ -36,7 +37,7 @@ class StoredOffsets {
   void tick();
 
  private:
-  static constexpr std::size_t kMostNames = 1024;
+  static constexpr std::size_t kMostNames = 1024, kMostDoubtful = 16;
 
   struct Offset {
     StoredQueueId stream{};
@@ -47,12 +48,13 @@ class StoredOffsets {
     bool follows_pause = false;
     std::uint64_t sent = 0;   // The value of the last call.
     bool has_failed = false;  // A call has failed, and the later ones have relied on it.
+    std::vector<std::uint64_t> doubtful{};  // The values of failed calls, which may yet be stored.
   };
   using ByNames = std::map<Names, Offset>;
 
   // Returns the next offset, because it forgets this one if it has nothing more to do.
   ByNames::iterator send(ByNames::iterator offset);
-  void take_answer(ByNames::iterator offset, std::uint64_t value, bool is_stored);
+  void take_answer(ByNames::iterator offset, std::uint64_t value, const QueueAnswer& answer);
 
   ClientScope& client_;
   BackgroundCalls& calls_;

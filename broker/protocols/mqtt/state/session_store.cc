@@ -195,8 +195,12 @@ struct SessionStore::Claiming {
   KeyVersion version{};
   // What the claim has decided, and the shared subscriptions of the record that it replaces.
   SessionGrant grant{};
+  std::string earlier_will_topic{};  // A predecessor that ends in order drops it from its record.
   ShareCounts::Shares old_shares{};
 
+  void note_will_of(const std::optional<SessionRecord>& old) {
+    if (old && !old->will.empty()) earlier_will_topic = old->will_topic;
+  }
   void answer(std::optional<SessionGrant> outcome) {
     if (then) std::exchange(then, nullptr)(std::move(outcome));
   }
@@ -256,6 +260,7 @@ void SessionStore::decide(const ClaimPtr& claiming, std::uint64_t read_at) {
   const std::optional<SessionRecord> old = table_.find(claiming->claim.client_id);
   if (auto filters = unpermitted_shares(claiming->claim, old); !filters.empty())
     return claiming->answer(SessionGrant{.unpermitted_shares = std::move(filters)});
+  claiming->note_will_of(old);
   if (awaits_predecessor(*claiming, old)) return table_.after(SessionTable::kLookAgain, again);
   if (old && wills_.has_to_wait(*old)) return table_.after(kTryAgain, again);
   if (old && old->expiry != 0 && !table_.nodes.is_own(old->node) && !claiming->knows_queues &&
@@ -389,6 +394,7 @@ void SessionStore::clear_the_way(const ClaimPtr& claiming, const std::optional<S
   const SessionClaim& claim = claiming->claim;
   SessionGrant& grant = claiming->grant;
   grant = {goes_on(claim, old), claim.wanted, retained_->fullness()};
+  grant.earlier_will_topic = claiming->earlier_will_topic;
   grant.record.lost_ids.history = history_of(shard_.catalog());
   if (old && grant.is_present) {
     grant.record.shares = old->shares;
@@ -508,6 +514,7 @@ void SessionStore::decide_again(const ClaimPtr& claiming,
     claim.wanted.expiry = rival->record.expiry;
   }
   claiming->takes_over = rival->record.is_connected;
+  claiming->note_will_of(rival->record);
   clear_the_way(claiming, rival->record, rival->version);
 }
 

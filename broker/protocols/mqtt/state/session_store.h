@@ -55,6 +55,7 @@ struct SessionGrant {
   std::shared_ptr<const std::atomic<bool>> is_retained_store_full{};
   // If there are any, nothing has happened yet. The claim may be repeated with these permitted.
   std::vector<std::string> unpermitted_shares{};
+  std::string earlier_will_topic{};  // The claim may have caused a will with this topic.
 };
 
 class SessionStore {
