@@ -271,9 +271,9 @@ def retained_behind_connect(first, second, third):
 
 @across_nodes(Place, "a retained message replaces the previous connection's will, also if its client leaves at once")
 def retained_by_sleeper(first, second, third):
-    viewer = first.connect("viewer")
-    for client in (viewer, third.connect("neighbour"),
-                   second.connect("device", will=Will("status", "offline", retain=True))):
+    viewer, old = first.connect("viewer"), second.connect("device", will=Will("status", "offline", retain=True))
+    # A client that has left yields to a connection that its node has not known of. The neighbour makes it known.
+    for client in (viewer, old, third.connect("neighbour")):
         client.publish("status", "first", retain=True)
     viewer.subscribe("done")
     second.broker.process.send_signal(signal.SIGSTOP)
