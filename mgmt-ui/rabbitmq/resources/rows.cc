@@ -120,8 +120,10 @@ namespace {
 // A member that joins has no vote until a leader has promoted it. So a queue that grows while its
 // only replica is down has no majority, however many of its wanted members run.
 bool awaits_absent_voter(const Call& call, const CatalogQueue& queue, const QueueStats* stats) {
-  if (is_online(call, leader_of(call, queue))) return false;
+  const NodeNumber leader = leader_of(call, queue);
+  if (is_online(call, leader)) return false;
   if (stats && (stats->gauges.votes_here || stats->gauges.replicas.size() > 1)) return false;
+  if (call.catalog().nodes().contains(leader) && !is_wanted_on(queue, leader)) return true;
   const auto is_absent = [&call](MemberId id) { return !is_online(call, node_of(id)); };
   const auto is_own = [&call](MemberId id) {
     return call.catalog().node_name(node_of(id)) == call.config().node_name;

@@ -228,6 +228,16 @@ TEST_F(QueueMembersTest, NoRunningMirrorIsDroppedInFavourOfOneThatIsDown) {
   EXPECT_EQ(mirrors(queue), (std::vector{5, 1, 3}));
 }
 
+TEST_F(QueueMembersTest, APolicyMovesAQueueOnlyWhenItsNodesRunAgain) {
+  CatalogQueue queue = classic_queue(NodeNumber{3});
+  queue.members = {MemberId(256 + 3)};
+  const amqp::Array names = {amqp::Value::text("rabbit@5")};
+  set_policy({{"ha-mode", amqp::Value::text("nodes")}, {"ha-params", amqp::Value::array(names)}});
+  EXPECT_EQ(mirrors(queue), std::vector{5});
+  stop({3});
+  EXPECT_EQ(mirrors(queue), std::vector{3});
+}
+
 TEST_F(QueueMembersTest, AQueueWithTooFewReplicasGrowsOntoNodesThatRun) {
   stop({2});
   EXPECT_EQ(replicas({1}, 1), (std::vector{1, 3, 4}));
