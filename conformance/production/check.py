@@ -140,6 +140,22 @@ def removed_authority():
             expect((ca.admits(revoked.file, early), ca.admits("client", also_early)), (False, True))
 
 
+@check("an authority that a failed reload has kept also keeps its list")
+def kept_authority():
+    with authority() as ca:
+        before = (ca.folder / "ca.pem").read_bytes()
+        root = ca.another_root("root")
+        revoked = root.leaf()
+        ca.publish("root.crl", root.list(1, 1, [(revoked, COMPROMISE)]))
+        with Broker(settings=ca.checking_lists("best_effort")) as broker:
+            shutil.copy(ca.folder / "client.key", ca.folder / "server.key")
+            (ca.folder / "ca.pem").write_bytes(before)
+            (ca.store / "root.crl").unlink()
+            reload_now(broker)
+            await_line(broker, "cannot use the TLS key")
+            expect((ca.admits(revoked.file), ca.admits("client")), (False, True))
+
+
 @check("a revocation holds despite a delta list, the trust store, a stray file and damage to its own file")
 def lasting_revocations():
     with authority() as ca, tempfile.TemporaryDirectory() as trusted:

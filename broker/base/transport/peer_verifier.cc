@@ -281,6 +281,9 @@ class ReloadableVerifier {
     use(other.current());
   }
 
+  // The authorities stay until a reload succeeds, and so must the lists that were read with them.
+  void keep_lists() { of_authorities_ = current()->lists; }
+
   // Adds the lists that the file of the authorities has now. Without any, the last ones stay.
   void read_authorities_again(const std::string& file) {
     if (auto lists = read_list_file(file)) of_changed_authorities_ = std::move(*lists);
@@ -357,6 +360,7 @@ SetupResult<std::vector<std::string>> use_peer_rules(SSL_CTX* context, const Pee
       rules, Authorities(store, X509_STORE_free), std::move(*lists)));
   auto warnings = (*verifier)->load();
   if (!warnings) return warnings;
+  (*verifier)->keep_lists();
   if (SSL_CTX_set_ex_data(context, verifier_slot(), verifier.get()) != 1)
     return SetupError{take_openssl_error()};
   SSL_CTX_set_cert_verify_callback(context, verify_peer, verifier.release());
