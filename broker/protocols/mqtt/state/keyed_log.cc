@@ -150,14 +150,29 @@ void KeyedLog::stamp(Write& write) {
   const LeadersClock::Reading began = clock_.read(write.since);
   if (const auto found = index_.entries().find(record.key); found != index_.entries().end()) {
     const KeyVersion rival = found->second.version;
+    // Before its first reading, this node has known nothing, so the rival may have any age.
+    const bool is_news = write.known_end == kUnknownEnd ? began.precedes(rival.nonce)
+                                                        : rival.epoch >= write.known_end;
     write.is_overtaken = (write.is_late || shard_.uptime() >= write.since + kWriteHeldUp) &&
-                         rival.epoch >= write.known_end && !write.began.follows(rival.nonce) &&
+                         is_news && !write.began.follows(rival.nonce) &&
                          !began.follows(rival.nonce) &&
                          !std::binary_search(own_stamps_.begin(), own_stamps_.end(), rival);
   }
   last_stamp_ = std::max(last_stamp_, KeyVersion{index_.end(), began.stamp()});
   if (own_stamps_.empty() || own_stamps_.back() < last_stamp_) own_stamps_.push_back(last_stamp_);
-  write.message = record.encode(write.is_overtaken ? KeyVersion{write.known_end, 0} : last_stamp_);
+  write.message = record.encode(
+      write.is_overtaken ? KeyVersion{write.known_end == kUnknownEnd ? 0 : write.known_end, 0}
+                         : last_stamp_);
+}
+
+// When an outage ends, all nodes stamp their writes at once, and none has read those of the others.
+// So a write waits one more round for each second of its age, and later writes are stored first.
+bool KeyedLog::lets_later_writes_pass(const Write& write) {
+  constexpr std::uint64_t kMostRounds = 16;
+  const std::uint64_t rounds =
+      std::min((shard_.uptime() - write.since) / kWriteHeldUp, kMostRounds);
+  idle_rounds_ = write.needs_stamp && idle_rounds_ < rounds ? idle_rounds_ + 1 : 0;
+  return idle_rounds_ != 0;
 }
 
 void KeyedLog::set_write_bytes(std::uint64_t bytes) {
@@ -433,7 +448,8 @@ void KeyedLog::end_round(bool has_read) {
   has_failed_write_ = has_failed_write_ || (!has_read && round->writes + round->waiting != 0);
   has_failed_round_ = !has_read;
   if (has_read && round->marks != 0) marked_source_ = round->clock_source;
-  const bool stamps = has_read && marked_source_ == clock_.source();
+  const bool stamps = has_read && marked_source_ == clock_.source() && round->waiting != 0 &&
+                      !lets_later_writes_pass(writes_[round->writes]);
   for (std::size_t n = 0; stamps && n != round->waiting; ++n) stamp(writes_[round->writes + n]);
   // What the callers ask for now goes into one round.
   for (round->writes = has_read ? round->writes : 0; round->writes != 0;) {

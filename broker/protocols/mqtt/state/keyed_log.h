@@ -90,12 +90,14 @@ class KeyedLog : public std::enable_shared_from_this<KeyedLog> {
   void tick();
 
  private:
+  static constexpr QueuePosition kUnknownEnd = UINT64_MAX;
+
   struct Write {
     MessageRef message;
     std::function<void(bool)> then;
-    bool needs_stamp = false;              // It waits until a round has read the log.
-    std::uint64_t since = 0;               // An uptime.
-    QueuePosition known_end = UINT64_MAX;  // Of the log at that time.
+    bool needs_stamp = false;               // It waits until a round has read the log.
+    std::uint64_t since = 0;                // An uptime.
+    QueuePosition known_end = kUnknownEnd;  // Of the log at that time.
     bool is_overtaken = false;
     bool is_late = false;           // It has waited in a socket.
     LeadersClock::Reading began{};  // By the leader of that time.
@@ -136,6 +138,7 @@ class KeyedLog : public std::enable_shared_from_this<KeyedLog> {
   bool has_news() const;
   bool may_stamp() const;
   void stamp(Write& write);
+  bool lets_later_writes_pass(const Write& write);
   QueuePosition end_at(std::uint64_t uptime) const;
   void on_declared(const TopologyAnswer& answer);
   void on_published(const PublishAnswer& answer);
@@ -166,6 +169,7 @@ class KeyedLog : public std::enable_shared_from_this<KeyedLog> {
   LeadersClock clock_{shard_.wall_time() - shard_.uptime()};
   std::optional<std::uint64_t> leaders_wall_clock_;  // Its time minus this shard's uptime.
   KeyVersion last_stamp_;
+  std::uint64_t idle_rounds_ = 0;  // In which the next write has let later ones pass.
   // The uptime and the log's end at the last ticks, and this node's stamps since. Both ascend.
   std::array<std::pair<std::uint64_t, QueuePosition>, 32> earlier_ends_{};
   Fifo<KeyVersion> own_stamps_;
