@@ -101,8 +101,8 @@ QueueProxy* ShardGroups::find(StoredQueueId stored) const {
   return found == queues_.end() ? nullptr : found->second;
 }
 
-void ShardGroups::note_bootstrapped(StoredQueueId queue) {
-  shard_.topology().bootstrapped_queues().add(queue);
+void ShardGroups::note_leader(StoredQueueId queue, NodeNumber leader) {
+  shard_.topology().bootstrapped_queues().add(queue, leader);
 }
 
 void ShardGroups::send(NodeNumber to, StoredQueueId queue, const GroupMessage& message) {

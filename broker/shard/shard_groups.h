@@ -44,7 +44,7 @@ class ShardGroups final : public GroupLinks {
   bool is_drained(NodeNumber node) const override;
   NodeNumber stopping_node() const override { return stopping_node_; }
   std::size_t group_count() const override { return std::max<std::size_t>(queues_.size(), 1); }
-  void note_bootstrapped(StoredQueueId queue) override;
+  void note_leader(StoredQueueId queue, NodeNumber leader) override;
   void block(ConnectionId publisher, const std::string& reason) override;
   const NodeVersions& versions() const override;
   bool has_lost() const override;

@@ -71,6 +71,8 @@ class Execution {
   void remove_queue(const Vhost& vhost, const CatalogQueue& queue, std::string_view reason,
                     std::optional<std::uint64_t> messages = {});
   void mend_sessions(const std::function<bool(const CatalogQueue&)>& is_lost, bool may_host);
+  void return_to_leaders(const std::function<bool(const CatalogQueue&)>& is_lost,
+                         NodeNumber removed);
   // Those that `ends` says.
   void remove_queues(std::string_view reason, const std::function<bool(const CatalogQueue&)>& ends);
   // Auto-delete exchanges that have lost their last outgoing binding go, and with them their own
@@ -278,6 +280,20 @@ void Execution::mend_sessions(const std::function<bool(const CatalogQueue&)>& is
   }
 }
 
+// A queue that was to move to the removed node has its messages where it was last led.
+void Execution::return_to_leaders(const std::function<bool(const CatalogQueue&)>& is_lost,
+                                  NodeNumber removed) {
+  for (const auto& [vhost_name, vhost] : catalog_.vhosts()) {
+    for (const auto& [name, queue] : vhost->queues) {
+      if (queue->members.empty() || !is_lost(*queue)) continue;
+      const auto leader =
+          catalog_.nodes().find(state_.bootstrapped_queues().last_leader(queue->stored_id));
+      if (leader != catalog_.nodes().end() && leader->first != removed)
+        state_.apply(QueueMembersPut{vhost->record->name, name, {}, {leader->second->member}, 0});
+    }
+  }
+}
+
 TopologyAnswer Execution::operator()(const RemoveNode& command) {
   const auto is_it = [&command](const auto& each) {
     return each.second->name == command.name &&
@@ -298,6 +314,7 @@ TopologyAnswer Execution::operator()(const RemoveNode& command) {
     return queue.members.empty() ? queue.home == number
                                  : std::ranges::none_of(queue.members, remains);
   };
+  return_to_leaders(is_lost, number);
   mend_sessions(is_lost, number != state_.self());
   remove_queues(deletion_reason::kNodeRemoved, is_lost);
   state_.apply(NodeRemoved{number});

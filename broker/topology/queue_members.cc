@@ -94,16 +94,6 @@ bool runs(const Catalog& catalog, const NodeStates& states, MemberId member) {
   return catalog.nodes().contains(node_of(member)) && states.runs(node_of(member));
 }
 
-// Half of the nodes may be enough, because one node of a pair hands its votes over when it stops.
-bool is_mostly_down(const Catalog& catalog, const NodeStates& states,
-                    const std::vector<MemberId>& members) {
-  int balance = 0;
-  for (const MemberId member : members) {
-    if (catalog.nodes().contains(node_of(member))) balance += states.runs(node_of(member)) ? 1 : -1;
-  }
-  return balance < 0;
-}
-
 // Nodes in maintenance come after the other running nodes, and nodes that are down come last.
 void put_best_first(std::vector<MemberId>& nodes, const Catalog& catalog,
                     const NodeStates& states) {
@@ -267,8 +257,6 @@ std::vector<MemberId> choose_mirrors(const Catalog& catalog, NodeNumber self,
   const auto home = catalog.nodes().find(queue.home);
   if (!vhost || !record.durable || record.exclusive) return queue.members;
   if (queue.members.empty() && home == catalog.nodes().end()) return {};
-  // The group could not follow a new list, which would only hide where the messages are.
-  if (is_mostly_down(catalog, states, queue.members)) return queue.members;
   Allowed allowed{in_turn(catalog, self, queue.stored_id)};
   const PolicyMatch policies = vhost->policies->match_queue(record.name, QueueType::kClassic);
   if (!apply_ha_mode(policies, catalog, allowed)) {

@@ -195,6 +195,13 @@ bool TopologyState::needs_bootstrap_node(const CatalogQueue& queue) const {
          !bootstrapped_queues_.contains(queue.stored_id);
 }
 
+// Such a group could not follow a new list of members, which would hide where the messages are.
+bool TopologyState::is_down(const CatalogQueue& queue) const {
+  const NodeNumber leader = bootstrapped_queues_.last_leader(queue.stored_id);
+  return !queue.members.empty() && !has_running_majority(catalog_, node_states_, queue.members) &&
+         !(catalog_.nodes().contains(leader) && node_states_.runs(leader));
+}
+
 void TopologyState::place_replicas() {
   if (self_ == NodeNumber{}) return;
   const bool is_review = std::exchange(reviews_replicas_, false);
@@ -232,7 +239,7 @@ void TopologyState::place_replicas(const Vhost& vhost, const std::vector<Compile
                                         : choose_replicas(catalog_, *queue, node_states_, newcomer);
     if (members == queue->members) continue;
     const std::uint64_t bootstrap_count = remaining_bootstrap_count(*queue, members);
-    if (bootstrap_count == 0 && needs_bootstrap_node(*queue)) {
+    if ((bootstrap_count == 0 && needs_bootstrap_node(*queue)) || (is_classic && is_down(*queue))) {
       has_put_off_replicas_ = true;
       continue;
     }

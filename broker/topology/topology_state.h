@@ -126,6 +126,7 @@ class TopologyState {
   void settle_down(QueuePut& queue);
   QueueId slot_for(const QueuePut& queue);
   QueueId replicated_slot_for(const CatalogQueue& queue);
+  bool is_down(const CatalogQueue& queue) const;
   void place_replicas();
   void place_replicas(const Vhost& vhost, const std::vector<CompiledPolicy>* changed,
                       NodeNumber newcomer);

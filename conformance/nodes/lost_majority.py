@@ -2,8 +2,10 @@
 
 import contextlib
 import functools
+import json
 import pathlib
 import shutil
+import signal
 import sys
 
 import pika
@@ -88,6 +90,23 @@ def flag_after_restart():
         one.restart_cleanly()
         with one.channel() as channel:
             expect([channel.basic_get("q")[0].redelivered for _ in range(2)], [True, False])
+
+
+@check("a queue keeps its messages when the node to which it was to move is forgotten")
+def failed_move():
+    with cluster_of(3) as (one, _two, three):
+        def place(node):
+            one.ctl("set_policy", "ha", "^q$", json.dumps({"ha-mode": "nodes", "ha-params": [node.name]}))
+
+        place(one)
+        declare(one, "classic")
+        publish(one, "q", b"first message")
+        three.process.send_signal(signal.SIGSTOP)
+        place(three)
+        three.crash()
+        until("the node to be forgotten", lambda: one.run("forget_cluster_node", "--if-safe", three.name).returncode == 0)
+        publish(one, "q", b"second message")
+        expect(drain(one, "q"), [b"first message", b"second message"])
 
 
 for queue_type in ("quorum", "classic", "stream"):

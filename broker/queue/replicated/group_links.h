@@ -42,8 +42,8 @@ class GroupLinks {
   virtual bool is_drained(NodeNumber /*node*/) const { return false; }
   // The node of a pair that is about to stop and hands over its votes; 0 if there is none.
   virtual NodeNumber stopping_node() const { return {}; }
-  // This node has heard from a leader of the queue for the first time.
-  virtual void note_bootstrapped(StoredQueueId /*queue*/) {}
+  // This node has heard from a new leader of the queue.
+  virtual void note_leader(StoredQueueId /*queue*/, NodeNumber /*leader*/) {}
   virtual const NodeVersions& versions() const { return NodeVersions::without_cluster(); }
   // The number of Raft groups on this shard, and at least 1.
   virtual std::size_t group_count() const { return 1; }

@@ -156,7 +156,7 @@ void QueueProxy::hear(NodeNumber from, const LeaderMessage& message) {
   if (leads) calls_.forget_timed_out();
   if (leads && term_ != 0) is_attaching_again_ = true;
   if (leads && std::exchange(was_surveyed_, false) && pulse_) ++pulse_->history;
-  if (leads && term_ == 0) links_.note_bootstrapped(stored_id_);
+  if (leads) links_.note_leader(stored_id_, from);
   if (leads && std::exchange(term_, message.term) != 0) consumers_.cancel_on_failover();
   const bool may_subscribe = std::holds_alternative<LeadsNotice>(message.what) ||
                              std::holds_alternative<CallAnswer>(message.what);

@@ -200,16 +200,19 @@ bool ClusterCopies::needs_node(const CatalogQueue& queue, NodeNumber node) const
 // ---- giving up a node ----
 
 QueueLosses ClusterCopies::losses_without(NodeNumber node) const {
-  const auto remains = [&](MemberId id) {
-    return node_of(id) != node && catalog_.nodes().contains(node_of(id));
+  const auto remains = [&](NodeNumber each) {
+    return each != node && catalog_.nodes().contains(each);
   };
+  const auto is_remaining = [&](MemberId id) { return remains(node_of(id)); };
   QueueLosses losses;
   for (const auto& [vhost_name, vhost] : catalog_.vhosts()) {
     for (const auto& [name, queue] : vhost->queues) {
       if (queue->record->exclusive || !queue->record->durable) continue;
-      // RemoveNode deletes such a queue, wherever its messages still are.
-      const bool is_deleted =
-          !queue->members.empty() && std::ranges::none_of(queue->members, remains);
+      // RemoveNode deletes such a queue, unless it was last led by a remaining node.
+      const QueueStats* stats = services_.statistics().tables().find(queue->id);
+      const bool is_deleted = !queue->members.empty() &&
+                              std::ranges::none_of(queue->members, is_remaining) &&
+                              !(stats && remains(stats->gauges.leader));
       const auto loss = is_deleted ? QueueLoss::Kind::kLastCopy : of(*queue).loss_without(node);
       if (loss) losses.push_back({queue->record->vhost, queue->record->name, *loss});
     }

@@ -228,16 +228,6 @@ TEST_F(QueueMembersTest, NoRunningMirrorIsDroppedInFavourOfOneThatIsDown) {
   EXPECT_EQ(mirrors(queue), (std::vector{5, 1, 3}));
 }
 
-TEST_F(QueueMembersTest, APolicyMovesAQueueOnlyWhenItsNodesRunAgain) {
-  CatalogQueue queue = classic_queue(NodeNumber{3});
-  queue.members = {MemberId(256 + 3)};
-  const amqp::Array names = {amqp::Value::text("rabbit@5")};
-  set_policy({{"ha-mode", amqp::Value::text("nodes")}, {"ha-params", amqp::Value::array(names)}});
-  EXPECT_EQ(mirrors(queue), std::vector{5});
-  stop({3});
-  EXPECT_EQ(mirrors(queue), std::vector{3});
-}
-
 TEST_F(QueueMembersTest, AQueueWithTooFewReplicasGrowsOntoNodesThatRun) {
   stop({2});
   EXPECT_EQ(replicas({1}, 1), (std::vector{1, 3, 4}));
@@ -284,6 +274,23 @@ class QueueOfOneNode : public testing::Test {
     add_node(2);
     add_node(3);
   }
+  void move_to(const char* node) {
+    const amqp::Table elsewhere{{"ha-mode", amqp::Value::text("nodes")},
+                                {"ha-params", amqp::Value::array({amqp::Value::text(node)})}};
+    state_.apply(PolicyPut{
+        share(PolicyRecord{.vhost = "/", .name = "p", .pattern = ".*", .definition = elsewhere})});
+  }
+  // The queue is wanted on node 2, which then stops.
+  void move_to_failing_node(int last_leader) {
+    declare("classic");
+    move_to("rabbit@2");
+    ASSERT_EQ(nodes_after_review(), std::vector{1});
+    state_.bootstrapped_queues().add(queue().stored_id, static_cast<NodeNumber>(last_leader));
+    ASSERT_EQ(nodes_after_review(), std::vector{2});
+    NodeStates states;
+    states.set(NodeNumber{2}, NodeState::kSilent);
+    state_.set_node_states(states);
+  }
   const CatalogQueue& queue() { return *state_.catalog().find_vhost("/")->find_queue("q"); }
   std::vector<int> nodes_after_review() {
     state_.review_replicas();
@@ -299,16 +306,34 @@ class QueueOfOneNode : public testing::Test {
 
 TEST_F(QueueOfOneNode, LeavesItsNodeOnlyAfterItHasHadALeader) {
   declare("classic");
-  const amqp::Table elsewhere{{"ha-mode", amqp::Value::text("nodes")},
-                              {"ha-params", amqp::Value::array({amqp::Value::text("rabbit@2")})}};
-  state_.apply(PolicyPut{
-      share(PolicyRecord{.vhost = "/", .name = "p", .pattern = ".*", .definition = elsewhere})});
+  move_to("rabbit@2");
   EXPECT_EQ(nodes_after_review(), std::vector{1});
   EXPECT_EQ(nodes_after_review(), std::vector{1});
   EXPECT_TRUE(state_.has_put_off_replicas());
-  state_.bootstrapped_queues().add(queue().stored_id);
+  state_.bootstrapped_queues().add(queue().stored_id, NodeNumber{1});
   EXPECT_EQ(nodes_after_review(), std::vector{2});
   EXPECT_FALSE(state_.has_put_off_replicas());
+}
+
+TEST_F(QueueOfOneNode, StaysOnItsNodeWhileThatIsDown) {
+  move_to_failing_node(2);
+  move_to("rabbit@3");
+  EXPECT_EQ(nodes_after_review(), std::vector{2});
+  state_.set_node_states({});
+  EXPECT_EQ(nodes_after_review(), std::vector{3});
+}
+
+TEST_F(QueueOfOneNode, FollowsACorrectedPolicyIfItHasNotMovedYet) {
+  move_to_failing_node(1);
+  move_to("rabbit@3");
+  EXPECT_EQ(nodes_after_review(), std::vector{3});
+}
+
+TEST_F(QueueOfOneNode, OutlivesTheNodeToWhichItWasToMove) {
+  move_to_failing_node(1);
+  execute(state_, RemoveNode{"rabbit@2"});
+  ASSERT_TRUE(state_.catalog().find_vhost("/")->find_queue("q"));
+  EXPECT_THAT(nodes_after_review(), testing::Contains(1));
 }
 
 TEST_F(QueueOfOneNode, LosesAReplicaOnlyAfterItHasHadALeader) {
@@ -316,7 +341,7 @@ TEST_F(QueueOfOneNode, LosesAReplicaOnlyAfterItHasHadALeader) {
   ASSERT_GT(nodes_after_review().size(), 1U);
   const ChangeReplica removal{"/", "q", NodeNumber{1}};
   EXPECT_TRUE(execute(state_, removal).refused);
-  state_.bootstrapped_queues().add(queue().stored_id);
+  state_.bootstrapped_queues().add(queue().stored_id, NodeNumber{1});
   EXPECT_FALSE(execute(state_, removal).refused);
 }
 

@@ -26,7 +26,7 @@ TEST(ReplicaPlacement, AQueueKeepsItsFirstVotersUntilItHasHadALeader) {
   EXPECT_EQ(queue()->bootstrap_count, 3U);
   EXPECT_TRUE(state.has_put_off_replicas());
 
-  state.bootstrapped_queues().add(queue()->stored_id);
+  state.bootstrapped_queues().add(queue()->stored_id, NodeNumber{1});
   run(CatchUp{});
   EXPECT_NE(queue()->members.at(2), leaving);
 }
