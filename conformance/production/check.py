@@ -145,15 +145,19 @@ def kept_authority():
     with authority() as ca:
         before = (ca.folder / "ca.pem").read_bytes()
         root = ca.another_root("root")
-        revoked = root.leaf()
-        ca.publish("root.crl", root.list(1, 1, [(revoked, COMPROMISE)]))
+        clients = {name: root.leaf() for name in ("valid", "first", "second")}
+        ca.publish("root.crl", root.list(1, 1, [(clients["first"], COMPROMISE)]))
         with Broker(settings=ca.checking_lists("best_effort")) as broker:
             shutil.copy(ca.folder / "client.key", ca.folder / "server.key")
+            ca.publish("root.crl", root.list(2, 1, [(clients["second"], COMPROMISE)]))
+            reload_now(broker)
+            until("the second list", lambda: ca.admitted_holders(clients) == ["valid"], 0.2)
             (ca.folder / "ca.pem").write_bytes(before)
             (ca.store / "root.crl").unlink()
+            ca.publish("mark.crl", b"The next reload names this file.")
             reload_now(broker)
-            await_line(broker, "cannot use the TLS key")
-            expect((ca.admits(revoked.file), ca.admits("client")), (False, True))
+            await_line(broker, "mark.crl")
+            expect(ca.admitted_holders(clients), ["valid"])
 
 
 @check("a revocation holds despite a delta list, the trust store, a stray file and damage to its own file")

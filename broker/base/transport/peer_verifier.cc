@@ -298,6 +298,8 @@ class ReloadableVerifier {
     const auto found = read_revocation_lists(rules_.crl_directories, warnings);
     if (!found) return found.error();
     lists.insert(lists.end(), found->begin(), found->end());
+    const RevocationLists removed = lists_without_successor(lists);
+    lists.insert(lists.end(), removed.begin(), removed.end());
     lists.insert(lists.end(), of_authorities_.begin(), of_authorities_.end());
     use(std::make_shared<const PeerVerifier>(
         PeerVerifier{rules_, authorities_, std::move(lists), std::move(*trusted)}));
@@ -310,6 +312,18 @@ class ReloadableVerifier {
   }
 
  private:
+  // Only a failed reload has earlier lists. It keeps the last ones of an issuer that has none left.
+  RevocationLists lists_without_successor(const RevocationLists& found) const {
+    const auto previous = current();
+    RevocationLists lists = previous ? previous->lists : RevocationLists();
+    std::erase_if(lists, [&](const auto& list) {
+      const X509_NAME* const issuer = X509_CRL_get_issuer(list->native());
+      return std::ranges::count(of_authorities_, list) != 0 ||
+             std::ranges::any_of(found, [&](const auto& each) { return each->has_issuer(issuer); });
+    });
+    return lists;
+  }
+
   // The previous lists are freed outside the lock.
   void use(std::shared_ptr<const PeerVerifier> next) {
     const std::lock_guard lock(mutex_);
