@@ -150,9 +150,12 @@ void KeyedLog::stamp(Write& write) {
   const LeadersClock::Reading began = clock_.read(write.since);
   if (const auto found = index_.entries().find(record.key); found != index_.entries().end()) {
     const KeyVersion rival = found->second.version;
-    // Before its first reading, this node has known nothing, so the rival may have any age.
-    const bool is_news = write.known_end == kUnknownEnd ? began.precedes(rival.nonce)
-                                                        : rival.epoch >= write.known_end;
+    // Before its first reading, this node has known nothing, so only the rival's stamp tells its
+    // age. A stamp from the future is of an earlier leader with a wrong clock.
+    const bool is_news =
+        write.known_end == kUnknownEnd
+            ? began.precedes(rival.nonce) && !clock_.read(shard_.uptime()).precedes(rival.nonce)
+            : rival.epoch >= write.known_end;
     write.is_overtaken = (write.is_late || shard_.uptime() >= write.since + kWriteHeldUp) &&
                          is_news && !write.began.follows(rival.nonce) &&
                          !began.follows(rival.nonce) &&
@@ -425,7 +428,7 @@ void KeyedLog::replace_index(KeyedIndex rebuilt) {
   is_loaded_ = true;
   first_live_epoch_ = index_.next_epoch();
   loaded_at_ = shard_.uptime();
-  // What the first reading finds may have any age, so no write that has waited yields to it.
+  // What the first reading finds may have any age, so it is no news to a later write.
   if (old.end() == 0) earlier_ends_.fill({loaded_at_, index_.end()});
   last_stamp_ = std::min(last_stamp_, KeyVersion{index_.end(), last_stamp_.nonce});
   while (!own_stamps_.empty() && own_stamps_.back() > last_stamp_) own_stamps_.pop_back();

@@ -24,8 +24,8 @@ class LeadersClock {
     bool follows(std::uint64_t stamp) const {
       return static_cast<std::uint16_t>(stamp) == clock && stamp >> 16 <= earliest + kTolerance;
     }
-    // The stamp shows a later time, by any leader's clock. A message of release 0.4.0 has none.
-    bool precedes(std::uint64_t stamp) const { return stamp != UINT64_MAX && stamp >> 16 > latest; }
+    // The stamp shows a later time, by any leader's clock.
+    bool precedes(std::uint64_t stamp) const { return stamp >> 16 > latest; }
   };
 
   // Until a leader answers, and so on a single node, the clock shows `origin` at uptime 0.
