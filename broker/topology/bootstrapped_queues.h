@@ -11,9 +11,17 @@ namespace coney {
 
 class BootstrappedQueues {
  public:
+  struct Leader {
+    NodeNumber node{};  // It has the messages, even if the wanted members do not yet. 0 is unknown.
+    bool still_leads = false;
+  };
+
+  // The leader is 0 when the queue has lost it.
   void add(StoredQueueId queue, NodeNumber leader) {
     const std::lock_guard lock(mutex_);
-    queues_[queue] = leader;
+    Leader& last = queues_[queue];
+    last.still_leads = leader != NodeNumber{};
+    if (last.still_leads) last.node = leader;
   }
   void remove(StoredQueueId queue) {
     const std::lock_guard lock(mutex_);
@@ -23,16 +31,15 @@ class BootstrappedQueues {
     const std::lock_guard lock(mutex_);
     return queues_.contains(queue);
   }
-  // That node has the messages, even if the queue's wanted members do not yet. 0 is unknown.
-  NodeNumber last_leader(StoredQueueId queue) const {
+  Leader last_leader(StoredQueueId queue) const {
     const std::lock_guard lock(mutex_);
     const auto found = queues_.find(queue);
-    return found == queues_.end() ? NodeNumber{} : found->second;
+    return found == queues_.end() ? Leader{} : found->second;
   }
 
  private:
   mutable std::mutex mutex_;
-  std::unordered_map<StoredQueueId, NodeNumber> queues_;
+  std::unordered_map<StoredQueueId, Leader> queues_;
 };
 
 }  // namespace coney

@@ -197,9 +197,9 @@ bool TopologyState::needs_bootstrap_node(const CatalogQueue& queue) const {
 
 // Such a group could not follow a new list of members, which would hide where the messages are.
 bool TopologyState::is_down(const CatalogQueue& queue) const {
-  const NodeNumber leader = bootstrapped_queues_.last_leader(queue.stored_id);
+  const auto [leader, still_leads] = bootstrapped_queues_.last_leader(queue.stored_id);
   return !queue.members.empty() && !has_running_majority(catalog_, node_states_, queue.members) &&
-         !(catalog_.nodes().contains(leader) && node_states_.runs(leader));
+         !(still_leads && catalog_.nodes().contains(leader) && node_states_.runs(leader));
 }
 
 void TopologyState::place_replicas() {

@@ -42,7 +42,7 @@ class GroupLinks {
   virtual bool is_drained(NodeNumber /*node*/) const { return false; }
   // The node of a pair that is about to stop and hands over its votes; 0 if there is none.
   virtual NodeNumber stopping_node() const { return {}; }
-  // This node has heard from a new leader of the queue.
+  // This node has heard from a new leader of the queue, or has lost it if `leader` is 0.
   virtual void note_leader(StoredQueueId /*queue*/, NodeNumber /*leader*/) {}
   virtual const NodeVersions& versions() const { return NodeVersions::without_cluster(); }
   // The number of Raft groups on this shard, and at least 1.

@@ -110,6 +110,7 @@ void QueueProxy::end_turn() {
     heed_alarms();
   } while (session_.has_messages() || (local_.replica() && local_.replica()->has_messages()));
   update_state();
+  if (term_ != 0) note_leader(has_stepped_down() ? NodeNumber{} : session_.leader());
   if (pulse_) update_pulse();
 }
 
@@ -156,7 +157,7 @@ void QueueProxy::hear(NodeNumber from, const LeaderMessage& message) {
   if (leads) calls_.forget_timed_out();
   if (leads && term_ != 0) is_attaching_again_ = true;
   if (leads && std::exchange(was_surveyed_, false) && pulse_) ++pulse_->history;
-  if (leads) links_.note_leader(stored_id_, from);
+  if (leads) note_leader(from);
   if (leads && std::exchange(term_, message.term) != 0) consumers_.cancel_on_failover();
   const bool may_subscribe = std::holds_alternative<LeadsNotice>(message.what) ||
                              std::holds_alternative<CallAnswer>(message.what);
@@ -164,6 +165,10 @@ void QueueProxy::hear(NodeNumber from, const LeaderMessage& message) {
   if (may_subscribe && !knows_links(session_.leader())) consumers_.cancel_links();
   // The replica reports no further change until report() has asked it, which only a leader does.
   if (leads) touched();
+}
+
+void QueueProxy::note_leader(NodeNumber leader) {
+  if (std::exchange(noted_leader_, leader) != leader) links_.note_leader(stored_id_, leader);
 }
 
 // A node may have been taken back to a version that would ignore link credit.

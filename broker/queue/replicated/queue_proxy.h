@@ -104,6 +104,7 @@ class QueueProxy : public Queue, private SessionClients {
   void hear(NodeNumber from, const LeaderMessage& message);
   void ask_who_leads();
   void update_state();
+  void note_leader(NodeNumber leader);
   void update_pulse();
   void wake_replica();
   void give_up_replica();
@@ -127,11 +128,12 @@ class QueueProxy : public Queue, private SessionClients {
   LocalReplica local_;
   ReplicaSurvey survey_{links_, stored_id_};
   std::uint64_t next_survey_at_ = 0;  // Milliseconds of QueueHost::uptime().
-  const bool is_late_;          // Other nodes may have had the queue before this node knew of it.
-  RaftTerm term_ = 0;           // The term of the last leader, or 0 if there was none.
-  QueueStatistics statistics_;  // As the leader reports them.
-  bool is_told_ = false;        // This node leads, and has sent statistics_ to the other nodes.
-  bool has_checked_lease_ = false;    // In this turn, for the messages of other nodes.
+  const bool is_late_;  // Other nodes may have had the queue before this node knew of it.
+  NodeNumber noted_leader_{};
+  RaftTerm term_ = 0;               // The term of the last leader, or 0 if there was none.
+  QueueStatistics statistics_;      // As the leader reports them.
+  bool is_told_ = false;            // This node leads, and has sent statistics_ to the other nodes.
+  bool has_checked_lease_ = false;  // In this turn, for the messages of other nodes.
   bool are_statistics_stale_ = true;  // None has come since the link to the leader was opened.
   bool has_been_away_ = false;        // This node has restarted, or has lost its link to a leader.
   bool is_attaching_again_ = false;   // The leader may be about to cancel consumers.

@@ -208,7 +208,7 @@ QueueLosses ClusterCopies::losses_without(NodeNumber node) const {
   for (const auto& [vhost_name, vhost] : catalog_.vhosts()) {
     for (const auto& [name, queue] : vhost->queues) {
       if (queue->record->exclusive || !queue->record->durable) continue;
-      // RemoveNode deletes such a queue, unless it was last led by a remaining node.
+      // RemoveNode may delete such a queue, unless it was last led by a remaining node.
       const QueueStats* stats = services_.statistics().tables().find(queue->id);
       const bool is_deleted = !queue->members.empty() &&
                               std::ranges::none_of(queue->members, is_remaining) &&

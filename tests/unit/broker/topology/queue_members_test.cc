@@ -336,6 +336,24 @@ TEST_F(QueueOfOneNode, OutlivesTheNodeToWhichItWasToMove) {
   EXPECT_THAT(nodes_after_review(), testing::Contains(1));
 }
 
+TEST_F(QueueOfOneNode, KeepsItsMembersWhenItsRunningLeaderHasSteppedDown) {
+  move_to_failing_node(1);
+  state_.bootstrapped_queues().add(queue().stored_id, {});
+  move_to("rabbit@3");
+  EXPECT_EQ(nodes_after_review(), std::vector{2});
+}
+
+TEST_F(QueueOfOneNode, WaitsForTheNodesThatAreDownIfItsLastLeaderIsUnknown) {
+  move_to_failing_node(3);
+  state_.bootstrapped_queues().remove(queue().stored_id);
+  NodeStates states = state_.node_states();
+  states.set(NodeNumber{3}, NodeState::kSilent);
+  state_.set_node_states(states);
+  execute(state_, RemoveNode{"rabbit@2"});
+  ASSERT_TRUE(state_.catalog().find_vhost("/")->find_queue("q"));
+  EXPECT_EQ(nodes_after_review(), std::vector{3});
+}
+
 TEST_F(QueueOfOneNode, LosesAReplicaOnlyAfterItHasHadALeader) {
   declare("quorum");
   ASSERT_GT(nodes_after_review().size(), 1U);
