@@ -110,6 +110,21 @@ void must_keep_member(Node& node, const Queue& queue, const Node& member) {
     violate(5, "{} is to lose the replica that it needs on {}", queue.name, member.name());
 }
 
+// The heir is the only wanted member, but the messages are still on the first node.
+void give_up_heir(World& world, const Roles& roles, Queue& queue) {
+  const auto [leaver, heir, bystander] = roles;
+  const Claim claim(world, heir);
+  heir.has_lost_data = true;
+  heir.kill();
+  sleep(5s);
+  if (names(must_succeed(bystander, {"forget_cluster_node", heir.name()}), queue))
+    violate(5, "{} is named although its leader remains", queue.name);
+  if (!existing_queues(leaver).contains(queue.name))
+    violate(5, "{} is deleted although its leader remains", queue.name);
+  heir.wipe();
+  probe_through(world, leaver, {&queue});
+}
+
 // Once all commands have succeeded, the queue has to work without its former node.
 void move_only_copy(World& world, Dice& dice) {
   const auto [leaver, heir, bystander] = draw_roles(world, dice);
@@ -125,7 +140,10 @@ void move_only_copy(World& world, Dice& dice) {
     must_name(must_fail(asked, add), queue);
     must_keep_member(asked, queue, leaver);
     must_fail(asked, {"transfer_leadership", queue.name, heir.name()});
-    if (!dice.one_in(3)) insist_on(asked, {"delete_member", queue.name, leaver.name(), "--force"});
+    if (!dice.one_in(3)) {
+      insist_on(asked, {"delete_member", queue.name, leaver.name(), "--force"});
+      if (dice.one_in(2)) return give_up_heir(world, {leaver, heir, bystander}, queue);
+    }
     must_be_critical(leaver, queue);
     must_refuse_reset(dice, leaver, queue);
     must_name(must_fail(bystander, {"forget_cluster_node", leaver.name(), "--if-safe"}), queue);
