@@ -281,22 +281,23 @@ void Execution::mend_sessions(const std::function<bool(const CatalogQueue&)>& is
 }
 
 // A queue that was to move to the removed node has its messages where it was last led. If this node
-// has not heard of that, it may be any node that is down.
+// has not heard of that, the queue goes to any node, whose survey finds the best copy.
 void Execution::return_to_leaders(const std::function<bool(const CatalogQueue&)>& is_lost,
                                   NodeNumber removed) {
+  // The survey waits for all nodes, so a node that is down shows best what the queue waits for.
+  const NodeRecord* any = nullptr;
+  for (const auto& [number, node] : catalog_.nodes()) {
+    if (number != removed && (!any || !state_.node_states().runs(number))) any = &*node;
+  }
   for (const auto& [vhost_name, vhost] : catalog_.vhosts()) {
     for (const auto& [name, queue] : vhost->queues) {
       if (queue->members.empty() || !is_lost(*queue)) continue;
       const NodeNumber leader = state_.bootstrapped_queues().last_leader(queue->stored_id).node;
-      const bool may_be_anywhere = leader == NodeNumber{} && queue->bootstrap_count == 0;
-      std::vector<MemberId> holders;
-      for (const auto& [number, node] : catalog_.nodes()) {
-        const bool may_hold =
-            may_be_anywhere ? !state_.node_states().runs(number) : number == leader;
-        if (may_hold && number != removed) holders.push_back(node->member);
-      }
-      if (!holders.empty())
-        state_.apply(QueueMembersPut{vhost->record->name, name, {}, std::move(holders), 0});
+      const NodeRecord* holder =
+          leader == NodeNumber{} && queue->bootstrap_count == 0 ? any : nullptr;
+      if (leader != removed && catalog_.nodes().contains(leader))
+        holder = &*catalog_.nodes().at(leader);
+      if (holder) state_.apply(QueueMembersPut{vhost->record->name, name, {}, {holder->member}, 0});
     }
   }
 }

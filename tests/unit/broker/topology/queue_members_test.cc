@@ -354,6 +354,13 @@ TEST_F(QueueOfOneNode, WaitsForTheNodesThatAreDownIfItsLastLeaderIsUnknown) {
   EXPECT_EQ(nodes_after_review(), std::vector{3});
 }
 
+TEST_F(QueueOfOneNode, OutlivesItsIntendedNodeAlsoIfAllOthersHaveRestarted) {
+  move_to_failing_node(3);
+  state_.bootstrapped_queues().remove(queue().stored_id);
+  execute(state_, RemoveNode{"rabbit@2"});
+  EXPECT_TRUE(state_.catalog().find_vhost("/")->find_queue("q"));
+}
+
 TEST_F(QueueOfOneNode, LosesAReplicaOnlyAfterItHasHadALeader) {
   declare("quorum");
   ASSERT_GT(nodes_after_review().size(), 1U);
