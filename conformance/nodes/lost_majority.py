@@ -13,7 +13,7 @@ import pika
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
 from conformance.checks import check, expect, run_all
-from conformance.nodes.joining import cluster_of, drain, publish
+from conformance.nodes.joining import cluster_of, drain, publish, start_together
 from conformance.waiting import PATIENCE, until
 
 
@@ -30,6 +30,10 @@ def holders(nodes):
 def make_leader(node):
     until(f"{node.name} to lead", lambda: node.run("transfer_leadership", "q", node.name).returncode == 0 and
           node.name in node.ctl("list_queues", "leader", "pid"))
+
+
+def place(node, wanted):
+    node.ctl("set_policy", "ha", "^q$", json.dumps({"ha-mode": "nodes", "ha-params": [wanted.name]}))
 
 
 def forget(node, lost):
@@ -95,18 +99,35 @@ def flag_after_restart():
 @check("a queue keeps its messages when the node to which it was to move is forgotten")
 def failed_move():
     with cluster_of(3) as (one, _two, three):
-        def place(node):
-            one.ctl("set_policy", "ha", "^q$", json.dumps({"ha-mode": "nodes", "ha-params": [node.name]}))
-
-        place(one)
+        place(one, one)
         declare(one, "classic")
         publish(one, "q", b"first message")
         three.process.send_signal(signal.SIGSTOP)
-        place(three)
+        place(one, three)
         three.crash()
         until("the node to be forgotten", lambda: one.run("forget_cluster_node", "--if-safe", three.name).returncode == 0)
         publish(one, "q", b"second message")
         expect(drain(one, "q"), [b"first message", b"second message"])
+
+
+@check("a moved queue whose nodes are down is named for every node, if no running node knows where it was led")
+def unknown_holder():
+    with cluster_of(5) as (one, two, three, holder, heir):
+        place(one, holder)
+        declare(holder, "classic")
+        publish(holder, "q", b"first message")
+        heir.process.send_signal(signal.SIGSTOP)
+        place(one, heir)
+        for node in (heir, holder):
+            node.crash()
+        for node in (one, two, three):
+            node.crash()
+        start_together([one, two, three])
+        refusal = one.run("forget_cluster_node", "--if-safe", holder.name)
+        expect((refusal.returncode, "queue 'q'" in refusal.stderr), (69, True))
+        forget(one, heir)
+        start_together([holder])
+        expect(drain(one, "q"), [b"first message"])
 
 
 for queue_type in ("quorum", "classic", "stream"):

@@ -199,6 +199,19 @@ bool ClusterCopies::needs_node(const CatalogQueue& queue, NodeNumber node) const
 
 // ---- giving up a node ----
 
+namespace {
+
+// The queue has changed its members, none of them shows a copy, and no leader has been heard of.
+bool may_be_anywhere(const CatalogQueue& queue, const QueueStats* stats,
+                     const QueueCopies& copies) {
+  const bool is_reported =
+      stats && (stats->gauges.leader != NodeNumber{} || !stats->gauges.replicas.empty());
+  return !queue.members.empty() && queue.bootstrap_count == 0 && !is_reported &&
+         std::ranges::none_of(copies.members, &QueueCopy::is_current);
+}
+
+}  // namespace
+
 QueueLosses ClusterCopies::losses_without(NodeNumber node) const {
   const auto remains = [&](NodeNumber each) {
     return each != node && catalog_.nodes().contains(each);
@@ -213,7 +226,10 @@ QueueLosses ClusterCopies::losses_without(NodeNumber node) const {
       const bool is_deleted = !queue->members.empty() &&
                               std::ranges::none_of(queue->members, is_remaining) &&
                               !(stats && remains(stats->gauges.leader));
-      const auto loss = is_deleted ? QueueLoss::Kind::kLastCopy : of(*queue).loss_without(node);
+      const QueueCopies copies = of(*queue);
+      const auto loss = is_deleted || may_be_anywhere(*queue, stats, copies)
+                            ? QueueLoss::Kind::kLastCopy
+                            : copies.loss_without(node);
       if (loss) losses.push_back({queue->record->vhost, queue->record->name, *loss});
     }
   }
