@@ -36,8 +36,8 @@ def place(node, wanted):
     node.ctl("set_policy", "ha", "^q$", json.dumps({"ha-mode": "nodes", "ha-params": [wanted.name]}))
 
 
-def forget(node, lost):
-    until(f"{lost.name} to be forgotten", lambda: node.run("forget_cluster_node", lost.name).returncode == 0)
+def forget(node, lost, *options):
+    until(f"{lost.name} to be forgotten", lambda: node.run("forget_cluster_node", lost.name, *options).returncode == 0)
 
 
 def messages(node, kind):
@@ -105,7 +105,7 @@ def failed_move():
         three.process.send_signal(signal.SIGSTOP)
         place(one, three)
         three.crash()
-        until("the node to be forgotten", lambda: one.run("forget_cluster_node", "--if-safe", three.name).returncode == 0)
+        forget(one, three, "--if-safe")
         publish(one, "q", b"second message")
         expect(drain(one, "q"), [b"first message", b"second message"])
 

@@ -300,7 +300,7 @@ def wrong_downloads():
             (ca.folder / "ca.pem").touch()  # The reload is to leave a line.
             reload_now(broker)
             await_line(broker, "certificates reloaded")
-            assert "no later list covers" not in broker.log.read_text(), "lists that have superseded each other were kept"
+            assert "no later list covers" not in broker.log.read_text(), "superseded lists were kept"
         server.shutdown()
 
 
