@@ -39,6 +39,12 @@ PeerWriter& Peer::batch_for(Batches& batches, ShardId to) {
   return batch;
 }
 
+// A node that has restarted with fewer shards drops the mail for the others. Its queues have such
+// addresses until the definitions name the new ones.
+bool Peer::reaches(ShardId to) const {
+  return connected_ && static_cast<std::uint8_t>(static_cast<std::uint16_t>(to)) < shards_;
+}
+
 template <typename... What>
 void Peer::write(ShardId to, What&&... what) {
   if (!connected_) return;
@@ -105,9 +111,10 @@ struct Peer::Posting {
     if (!mail.id.connection.valid() && mail.id.sequence == 0 &&
         !peer.admits_without_credit(to, mail.messages.bytes()))
       return;
+    if (!peer.reaches(to)) [[unlikely]]
+      return peer.refuse(mail);
     peer.publish_credit_[mail.id.connection] += mail.messages.bytes();
     if (mail.id.sequence != 0) peer.publishes_.add(mail.id, mail.messages.size());
-    if (!peer.connected_) return peer.end_publishes();
     if (!peer.alarm_.empty()) [[unlikely]] {
       peer.block(mail.id.connection);
       if (peer.must_await_alarm(mail)) return peer.held_.push_back(std::move(mail));
@@ -118,7 +125,7 @@ struct Peer::Posting {
     const bool nobody_waits = mail.caller.is_nobody();
     const auto* subscribe = std::get_if<SubscribeCall>(&mail.call);
     const bool is_too_new = subscribe && subscribe->options.has_link_credit && !peer.reads_links_;
-    if (!peer.connected_ || is_too_new) {
+    if (!peer.reaches(to) || is_too_new) {
       return nobody_waits ? void()
                           : peer.shard_.answer(std::move(mail.caller), mail.queue,
                                                {.status = QueueStatus::kGone});
@@ -150,7 +157,7 @@ struct Peer::Posting {
     peer.write(to, PeerMail(SettleMail{mail.queue, mail.position, 1, mail.settlement}));
   }
   void operator()(PublishRequestMail&& mail) {
-    if (!peer.connected_) return mail.then({});
+    if (!peer.reaches(to)) return mail.then({});
     const std::uint64_t number = peer.add_call(mail.queue, std::move(mail.then));
     PeerRequest request{number, mail.queue, std::move(mail.messages)};
     if (mail.transfer && peer.reads_transfers_)
@@ -159,13 +166,13 @@ struct Peer::Posting {
   }
   void operator()(DirectReplyQueryMail&& mail) {
     const QueueId none{to, 0, 0};
-    if (!peer.connected_) {
+    if (!peer.reaches(to)) {
       return peer.shard_.answer({mail.caller}, none, {.status = QueueStatus::kGone});
     }
     peer.write(to, PeerReplyQuery{peer.add_call(none, QueueCaller{mail.caller}), mail.address});
   }
   void operator()(DeadLetterMail&& mail) {
-    if (mail.source.valid() && peer.connected_) {
+    if (mail.source.valid() && peer.reaches(to)) {
       peer.dead_letters_.insert({mail.source, mail.position, mail.queue});
     } else if (mail.source.valid()) {
       return peer.shard_.post(mail.source.shard,
@@ -174,15 +181,15 @@ struct Peer::Posting {
     peer.write(to, std::move(mail));
   }
   void operator()(TransactionMail&& mail) {
+    if (!peer.reaches(to)) return mail.begin ? void() : peer.lose_part(mail.id);
     if (!mail.begin) peer.parts_.insert(mail.id);
-    if (!peer.connected_) return peer.end_calls();
     peer.open_parts_ += mail.begin ? 1 : -1;
     peer.write(to, mail);
   }
   // The other node's part of a transaction is a separate transaction, which that node ends.
   void operator()(TransactionEndedMail&&) {}
   void operator()(BrowseMail&& mail) {
-    if (!peer.connected_) return mail.then({.failed = true});
+    if (!peer.reaches(to)) return mail.then({.failed = true});
     const std::uint64_t number = peer.add_call(mail.queue, std::move(mail.then));
     peer.write(to, PeerBrowse{number, mail.queue, mail.call});
   }
@@ -656,11 +663,20 @@ void Peer::end_publishes() {
   }
 }
 
+void Peer::refuse(const PublishMail& mail) {
+  if (mail.id.connection.valid())
+    shard_.post(shard_.id(), PublishCreditMail{mail.id.connection, mail.messages.bytes()});
+  if (mail.id.sequence != 0)
+    shard_.post(shard_.id(), ConfirmMail{mail.id, mail.messages.size(), false});
+}
+
+void Peer::lose_part(TxId id) {
+  shard_.post(shard_.id(), TransactionPartMail{.id = id, .lost = true});
+}
+
 void Peer::end_calls() {
   calls_.fail_all({.failed = true});
-  for (const TxId id : std::exchange(parts_, {})) {
-    shard_.post(shard_.id(), TransactionPartMail{.id = id, .lost = true});
-  }
+  for (const TxId id : std::exchange(parts_, {})) lose_part(id);
   for (const DeadLetter& letter : std::exchange(dead_letters_, {})) {
     shard_.post(letter.source.shard,
                 DeadLetterArrivedMail{letter.source, letter.position, letter.to, false});

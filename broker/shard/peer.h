@@ -89,6 +89,7 @@ class Peer {
 
   std::uint64_t add_call(QueueId queue, Requester requester,
                          std::optional<ConsumerKey> subscribes = {});
+  bool reaches(ShardId to) const;
   PeerWriter& batch_for(Batches& batches, ShardId to);
   template <typename... What>
   void write(ShardId to, What&&... what);
@@ -110,6 +111,8 @@ class Peer {
   void resume(const Client& client);
   void ask(ShardId from, PeerCall call);
   void discard(QueueId queue, const QueueAnswer& answer);
+  void refuse(const PublishMail& mail);
+  void lose_part(TxId id);
   void end_publishes();
   void end_calls();
   void end_clients();
