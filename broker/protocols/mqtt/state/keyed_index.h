@@ -6,8 +6,8 @@
 // and nonce (u64 each), the key with its length (u32), and the value. Numbers are big-endian.
 //
 // The message of a topic has the version 0, and is newer than all that were written before it. It
-// may have a *stamp*, which says when that was, and otherwise its position does. The stamp is the
-// routing key, so release 0.4.0 ignores it.
+// may have a *stamp* (see write_order.h), which says when that was, and otherwise its position
+// does. The stamp is the routing key, so release 0.4.0 ignores it.
 
 #include <compare>
 #include <cstdint>

@@ -14,11 +14,8 @@
 namespace coney {
 namespace {
 
-// A write counts as held up after so many milliseconds in all, or before it has reached the log.
-constexpr std::uint64_t kWriteHeldUp = 1000, kInputHeldUp = 300;
-
 // A mark is a tombstone with one of these keys, which are no topics. The second is for a mark that
-// only separates two leaders' clocks, and does not count in marks().
+// begins an epoch of stamps, and does not count in marks().
 constexpr std::string_view kMarkKey = "#", kClockMarkKey = "+";
 // The limit for the waiting writes, and that for the waiting readers.
 constexpr std::uint64_t kMostWaitingBytes = std::uint64_t{32} << 20;
@@ -124,58 +121,8 @@ void KeyedLog::write_newest(const KeyedRecord& record, std::function<void(bool)>
                             Arrival came_at) {
   const auto waited = static_cast<std::uint64_t>(std::max<std::int64_t>(
       came_at ? (shard_.now() - *came_at) / std::chrono::milliseconds(1) : 0, 0));
-  Write write{record.encode(), std::move(then), shard_.is_in_cluster() && may_stamp(),
-              shard_.uptime()};
-  write.is_late = waited >= kInputHeldUp;
-  if (write.is_late) write.since -= std::min(waited, write.since);
-  write.began = clock_.read(write.since);
-  if (write.needs_stamp && is_loaded_)
-    write.known_end = write.is_late ? end_at(write.since) : index_.end();
-  add(std::move(write));
-}
-
-QueuePosition KeyedLog::end_at(std::uint64_t uptime) const {
-  QueuePosition known = earlier_ends_.front().second;
-  for (const auto& [time, end] : earlier_ends_) {
-    if (time <= uptime) known = end;
-  }
-  return std::min(known, index_.end());
-}
-
-// A write that was held up yields to another node's write that this node had not read then, unless
-// a leader's clock shows that the other write began no later.
-void KeyedLog::stamp(Write& write) {
-  if (!std::exchange(write.needs_stamp, false)) return;
-  const KeyedRecord record = KeyedRecord::decode(*write.message).value();
-  const LeadersClock::Reading began = clock_.read(write.since);
-  if (const auto found = index_.entries().find(record.key); found != index_.entries().end()) {
-    const KeyVersion rival = found->second.version;
-    // Before its first reading, this node has known nothing, so only the rival's stamp tells its
-    // age. A stamp from the future is of an earlier leader with a wrong clock.
-    const bool is_news =
-        write.known_end == kUnknownEnd
-            ? began.precedes(rival.nonce) && !clock_.read(shard_.uptime()).precedes(rival.nonce)
-            : rival.epoch >= write.known_end;
-    write.is_overtaken = (write.is_late || shard_.uptime() >= write.since + kWriteHeldUp) &&
-                         is_news && !write.began.follows(rival.nonce) &&
-                         !began.follows(rival.nonce) &&
-                         !std::binary_search(own_stamps_.begin(), own_stamps_.end(), rival);
-  }
-  last_stamp_ = std::max(last_stamp_, KeyVersion{index_.end(), began.stamp()});
-  if (own_stamps_.empty() || own_stamps_.back() < last_stamp_) own_stamps_.push_back(last_stamp_);
-  write.message = record.encode(
-      write.is_overtaken ? KeyVersion{write.known_end == kUnknownEnd ? 0 : write.known_end, 0}
-                         : last_stamp_);
-}
-
-// When an outage ends, all nodes stamp their writes at once, and none has read those of the others.
-// So a write waits one more round for each second of its age, and later writes are stored first.
-bool KeyedLog::lets_later_writes_pass(const Write& write) {
-  constexpr std::uint64_t kMostRounds = 16;
-  const std::uint64_t rounds =
-      std::min((shard_.uptime() - write.since) / kWriteHeldUp, kMostRounds);
-  idle_rounds_ = write.needs_stamp && idle_rounds_ < rounds ? idle_rounds_ + 1 : 0;
-  return idle_rounds_ != 0;
+  add({record.encode(), std::move(then), shard_.is_in_cluster() && may_stamp(),
+       order_.begin(shard_.uptime(), waited, is_loaded_)});
 }
 
 void KeyedLog::set_write_bytes(std::uint64_t bytes) {
@@ -229,10 +176,7 @@ void KeyedLog::tick() {
   constexpr std::uint64_t kPatience = 8000;  // Milliseconds; a login waits a little longer.
   has_failed_write_ = false;
   fetched_.clear();
-  std::shift_left(earlier_ends_.begin(), earlier_ends_.end(), 1);
-  earlier_ends_.back() = {shard_.uptime(), index_.end()};
-  while (!own_stamps_.empty() && own_stamps_.front().epoch < earlier_ends_.front().second)
-    own_stamps_.pop_front();
+  order_.tick(shard_.uptime());
   const CatalogQueue* queue = find_queue();
   if (round_ && round_->queue.valid() && (!queue || queue->id != round_->queue)) end_round(false);
   if (round_ && shard_.uptime() > round_->began_at + kPatience) {
@@ -269,11 +213,9 @@ void KeyedLog::begin_round() {
   if (!has_earlier_writes) round_->readers = std::exchange(readers_, {});
   const auto leaves_mark = [](const Reader& each) { return each.reading.leaves_mark; };
   round_->clock_source = clock_.source();
-  const bool marks_clock = round_->waiting != 0 && writes_[round_->writes].needs_stamp &&
-                           marked_source_ != clock_.source();
-  const bool marks_for_readers = std::ranges::any_of(round_->readers, leaves_mark);
-  round_->marks = marks_clock || marks_for_readers ? 1 : 0;
-  round_->mark_key = marks_for_readers ? kMarkKey : kClockMarkKey;
+  round_->marks_clock = round_->waiting != 0 && writes_[round_->writes].needs_stamp &&
+                        marked_source_ != clock_.source();
+  round_->marks_for_readers = std::ranges::any_of(round_->readers, leaves_mark);
   writes_before_readers_ -= std::min(writes_before_readers_, round_->writes);
   round_->creates = std::exchange(readers_create_, false) || writable != 0;
   use_queue();
@@ -303,10 +245,11 @@ void KeyedLog::use_queue() {
     return ask_for_pulse();
   if (pulse_) read_changes_ = pulse_->changes;
   round_->end_before = is_loaded_ ? index_.end() : 0;
-  if (round_->writes + round_->marks == 0) return count();
+  if (round_->messages() == 0) return count();
   std::vector<MessageRef> messages;
   for (std::size_t n = 0; n != round_->writes; ++n) messages.push_back(writes_[n].message);
-  if (round_->marks != 0) messages.push_back(KeyedRecord{round_->mark_key}.encode());
+  if (round_->marks_clock) messages.push_back(KeyedRecord{kClockMarkKey}.encode());
+  if (round_->marks_for_readers) messages.push_back(KeyedRecord{kMarkKey}.encode());
   shard_.publish_to(queue->id, std::move(messages), in_this_round(&KeyedLog::on_published));
 }
 
@@ -333,9 +276,10 @@ void KeyedLog::on_declared(const TopologyAnswer& /*answer*/) {
 
 // A confirm shows that the leader has committed all earlier messages. So does a count.
 void KeyedLog::on_published(const PublishAnswer& answer) {
-  if (answer.taken == round_->writes + round_->marks) return read();
+  if (answer.taken == round_->messages()) return read();
   has_failed_write_ = round_->has_failed_mark = true;
-  round_->writes = round_->marks = 0;
+  round_->writes = 0;
+  round_->marks_clock = round_->marks_for_readers = false;
   count();
 }
 
@@ -393,7 +337,7 @@ void KeyedLog::on_slice(const BrowseSlice& slice) {
   if (slice.next) return browse(slice.next);
   if (round_->rebuilt) {
     replace_index(std::move(*round_->rebuilt));
-  } else if (index_.end() < round_->end_before + round_->writes + round_->marks) {
+  } else if (index_.end() < round_->end_before + round_->messages()) {
     is_loaded_ =
         false;  // The queue has lost its last messages, and has used their positions again.
     return read();
@@ -409,6 +353,7 @@ bool KeyedLog::apply(const BrowsedMessage& browsed) {
   const bool is_first = index_.end() == 0;
   const auto replaced = index_.apply(position, browsed.message, shard_.uptime());
   if (is_first || (replaced && replaced->key == kMarkKey)) ++marks_;
+  if (replaced && replaced->key == kClockMarkKey) order_.note_mark(position);
   if (replaced && observer_) {
     observer_(replaced->key, replaced->before ? &*replaced->before : nullptr,
               index_.find(replaced->key));
@@ -428,10 +373,10 @@ void KeyedLog::replace_index(KeyedIndex rebuilt) {
   is_loaded_ = true;
   first_live_epoch_ = index_.next_epoch();
   loaded_at_ = shard_.uptime();
-  // What the first reading finds may have any age, so it is no news to a later write.
-  if (old.end() == 0) earlier_ends_.fill({loaded_at_, index_.end()});
-  last_stamp_ = std::min(last_stamp_, KeyVersion{index_.end(), last_stamp_.nonce});
-  while (!own_stamps_.empty() && own_stamps_.back() > last_stamp_) own_stamps_.pop_back();
+  order_.note_reading(loaded_at_, old.end() == 0);
+  if (const auto mark = index_.entries().find(kClockMarkKey); mark != index_.entries().end())
+    order_.note_mark(mark->second.position);
+  marked_source_.reset();  // The last mark may have been removed before this node has read it.
   ++rebuilds_;
   ++marks_;
   fetched_.clear();
@@ -444,23 +389,45 @@ void KeyedLog::replace_index(KeyedIndex rebuilt) {
   }
 }
 
+void KeyedLog::stamp_writes(Round& round) {
+  const std::size_t before_reading = round.writes + round.waiting;
+  if (round.marks_clock) marked_source_ = round.clock_source;
+  if (std::exchange(stamped_epoch_, order_.epoch()) != order_.epoch()) take_stamps_back(round);
+  if (marked_source_ != clock_.source()) return;
+  for (std::size_t n = round.writes; n != before_reading; ++n) {
+    Write& write = writes_[n];
+    if (!std::exchange(write.needs_stamp, false)) continue;
+    const KeyedRecord record = KeyedRecord::decode(*write.message).value();
+    write.message = record.encode(order_.stamp(write.order, record.key, shard_.uptime()));
+  }
+}
+
+// An earlier write of another node may be on its way with a stamp of the new epoch. So this node's
+// writes are not answered until they are stored with such a stamp too.
+void KeyedLog::take_stamps_back(Round& round) {
+  const std::size_t stored = round.writes;
+  for (std::size_t n = 0; n != writes_.size(); ++n) {
+    if (!writes_[n].order.stamp) continue;
+    writes_[n].needs_stamp = true;
+    round.writes = std::min(round.writes, n);
+  }
+  if (!readers_.empty()) writes_before_readers_ += stored - round.writes;
+}
+
 // A write that was not read back is repeated, which changes nothing.
 void KeyedLog::end_round(bool has_read) {
   const auto keep = shared_from_this();
   const std::shared_ptr<Round> round = round_;
   has_failed_write_ = has_failed_write_ || (!has_read && round->writes + round->waiting != 0);
   has_failed_round_ = !has_read;
-  if (has_read && round->marks != 0) marked_source_ = round->clock_source;
-  const bool stamps = has_read && marked_source_ == clock_.source() && round->waiting != 0 &&
-                      !lets_later_writes_pass(writes_[round->writes]);
-  for (std::size_t n = 0; stamps && n != round->waiting; ++n) stamp(writes_[round->writes + n]);
+  if (has_read) stamp_writes(*round);
   // What the callers ask for now goes into one round.
   for (round->writes = has_read ? round->writes : 0; round->writes != 0;) {
     --round->writes;
     const Write write = std::move(writes_.front());
     set_write_bytes(write_bytes_ - write.message->body().size() - kBytesPerRequest);
     writes_.pop_front();
-    write.then(!write.is_overtaken);
+    write.then(!write.order.is_overtaken);
   }
   answer(std::exchange(round->readers, {}), has_read, !round->has_failed_mark);
   round_.reset();

@@ -7,7 +7,6 @@
 // The log works in rounds, one at a time: it publishes all waiting changes, and then reads up to
 // the queue's end. So concurrent callers share the commits. Used on one shard, in a shared_ptr.
 
-#include <array>
 #include <atomic>
 #include <cstdint>
 #include <functional>
@@ -19,6 +18,7 @@
 #include "broker/base/fifo.h"
 #include "broker/protocols/mqtt/state/keyed_index.h"
 #include "broker/protocols/mqtt/state/leaders_clock.h"
+#include "broker/protocols/mqtt/state/write_order.h"
 #include "broker/queue/interfaces/browsing.h"
 #include "broker/queue/interfaces/queue_pulse.h"
 #include "broker/shard/shard.h"
@@ -90,17 +90,11 @@ class KeyedLog : public std::enable_shared_from_this<KeyedLog> {
   void tick();
 
  private:
-  static constexpr QueuePosition kUnknownEnd = UINT64_MAX;
-
   struct Write {
     MessageRef message;
     std::function<void(bool)> then;
-    bool needs_stamp = false;               // It waits until a round has read the log.
-    std::uint64_t since = 0;                // An uptime.
-    QueuePosition known_end = kUnknownEnd;  // Of the log at that time.
-    bool is_overtaken = false;
-    bool is_late = false;           // It has waited in a socket.
-    LeadersClock::Reading began{};  // By the leader of that time.
+    bool needs_stamp = false;  // It waits until a round has read the log.
+    WriteOrder::Write order{};
   };
   struct Reader {
     std::function<void(bool)> then;
@@ -108,10 +102,9 @@ class KeyedLog : public std::enable_shared_from_this<KeyedLog> {
   };
   struct Round {
     std::vector<Reader> readers;
-    std::size_t writes = 0;  // The first of writes_.
-    std::size_t marks = 0;   // 1 if a mark follows the writes.
-    std::string_view mark_key{};
+    std::size_t writes = 0;   // The first of writes_.
     std::size_t waiting = 0;  // The writes behind those when the round began.
+    bool marks_clock = false, marks_for_readers = false;  // These marks follow the writes.
     bool has_asked_for_pulse = false;
     bool has_failed_mark = false;
     bool creates = false;
@@ -120,6 +113,10 @@ class KeyedLog : public std::enable_shared_from_this<KeyedLog> {
     std::optional<std::uint64_t> clock_source{};  // When the round began.
     QueueId queue{};
     std::unique_ptr<KeyedIndex> rebuilt{};
+
+    std::size_t messages() const {
+      return writes + (marks_clock ? 1 : 0) + (marks_for_readers ? 1 : 0);
+    }
   };
 
   const CatalogQueue* find_queue() const;
@@ -137,9 +134,8 @@ class KeyedLog : public std::enable_shared_from_this<KeyedLog> {
   void on_pulse(const std::shared_ptr<const QueuePulse>& pulse);
   bool has_news() const;
   bool may_stamp() const;
-  void stamp(Write& write);
-  bool lets_later_writes_pass(const Write& write);
-  QueuePosition end_at(std::uint64_t uptime) const;
+  void stamp_writes(Round& round);
+  void take_stamps_back(Round& round);
   void on_declared(const TopologyAnswer& answer);
   void on_published(const PublishAnswer& answer);
   void count();
@@ -168,14 +164,9 @@ class KeyedLog : public std::enable_shared_from_this<KeyedLog> {
   std::uint64_t first_live_epoch_ = 0, loaded_at_ = 0;
   LeadersClock clock_{shard_.wall_time() - shard_.uptime()};
   std::optional<std::uint64_t> leaders_wall_clock_;  // Its time minus this shard's uptime.
-  KeyVersion last_stamp_;
-  std::uint64_t idle_rounds_ = 0;  // In which the next write has let later ones pass.
-  // The uptime and the log's end at the last ticks, and this node's stamps since. Both ascend.
-  std::array<std::pair<std::uint64_t, QueuePosition>, 32> earlier_ends_{};
-  Fifo<KeyVersion> own_stamps_;
-  // A mark precedes the first stamp by each leader's clock. So a stamp by an earlier leader's clock
-  // has a lower epoch, however late it reaches the log.
-  std::optional<std::uint64_t> marked_source_;
+  WriteOrder order_{index_, clock_};
+  std::optional<std::uint64_t> marked_source_;  // The clock for which this node has stored a mark.
+  std::uint64_t stamped_epoch_ = 0;             // Of the stamps that the waiting writes have.
 
   // The last chunks that fetch() has read, until a tick.
   std::vector<std::vector<BrowsedMessage>> fetched_;

@@ -18,11 +18,12 @@ class LeadersClock {
     std::uint16_t clock = 0;  // It tells the leaders' clocks apart.
     std::uint64_t earliest = 0, latest = 0;
 
-    // The stamps of one clock have the order of their times.
-    std::uint64_t stamp() const { return latest << 16 | clock; }
+    bool shares_clock(std::uint64_t stamp) const {
+      return static_cast<std::uint16_t>(stamp) == clock;
+    }
     // The stamp is of the same clock, and of an earlier or nearly the same time.
     bool follows(std::uint64_t stamp) const {
-      return static_cast<std::uint16_t>(stamp) == clock && stamp >> 16 <= earliest + kTolerance;
+      return shares_clock(stamp) && stamp >> 16 <= earliest + kTolerance;
     }
     // The stamp shows a later time, by any leader's clock.
     bool precedes(std::uint64_t stamp) const { return stamp >> 16 > latest; }
@@ -49,7 +50,9 @@ class LeadersClock {
     }
     is_known_ = true;
     source_ = source;
+    asked_at_ = asked_at;
     answered_at_ = answered_at;
+    told_time_ = time;
   }
   // A leader of release 0.4.0 tells no time, so the nodes have no common clock.
   void note_silence() { is_known_ = false; }
@@ -68,13 +71,24 @@ class LeadersClock {
             latest_at(uptime) + drift};
   }
 
+  // The stamps of one clock have the order of their times. The stamp of an uptime before the last
+  // question is no later than the answer, even if that has taken long to arrive.
+  std::uint64_t stamp(std::uint64_t uptime) const {
+    const std::uint64_t drift = (std::max(asked_at_, uptime) - uptime) / kPerDrift;
+    return (latest_at(uptime) + drift) << 16 | read(uptime).clock;
+  }
+  // The stamp of the next millisecond, or the same stamp if the leader has not told that time yet.
+  std::uint64_t next_stamp(std::uint64_t stamp) const {
+    return stamp >> 16 < told_time_ ? stamp + (1 << 16) : stamp;
+  }
+
  private:
   static constexpr std::uint64_t kTolerance = 48;
   static constexpr std::uint64_t kPerDrift = 32;  // Two clocks may drift apart by three percent.
   static constexpr std::uint64_t kPerUsualDrift = 8192;  // Two quartz clocks stay within 120 ppm.
 
   std::uint64_t lowest_origin_, highest_origin_;
-  std::uint64_t answered_at_ = 0;
+  std::uint64_t asked_at_ = 0, answered_at_ = 0, told_time_ = 0;  // Of the last answer.
   std::optional<std::uint64_t> source_, jumped_at_;
   bool is_known_ = true;
 };

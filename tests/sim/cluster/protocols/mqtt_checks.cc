@@ -26,7 +26,7 @@ constexpr Activity kMqttActivities[] = {
     {"lose the node of a will", 1, kFaultInCluster, lose_node_of_will},
     {"cut off a bystander", 1, kFaultInCluster, cut_off_bystander},
     {"cut off a retainer", 2, kFaultInCluster, cut_off_retainer},
-    {"pause a retainer", 2, kFaultInCluster, pause_retainer},
+    {"hold up a retainer", 2, kFaultInCluster, hold_up_retainer},
 };
 
 void expect_queues_to_go(World& world, const std::string& client_id) {

@@ -27,7 +27,7 @@ void leave_wills(World& world, Dice& dice);
 void lose_node_of_will(World& world, Dice& dice);
 void cut_off_bystander(World& world, Dice& dice);
 void retain_messages(World& world, Dice& dice);
-void pause_retainer(World& world, Dice& dice);
+void hold_up_retainer(World& world, Dice& dice);
 void race_retained_messages(World& world, Dice& dice);
 void cut_off_retainer(World& world, Dice& dice);
 void stay_with_short_expiry(World& world, Dice& dice);

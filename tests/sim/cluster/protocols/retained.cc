@@ -70,6 +70,28 @@ class Retainer {
     sleep(3s);
   }
 
+  // Two writes wait at two nodes that are cut off, and are released at the same moment.
+  void write_across_cuts(Node& node) {
+    MqttClient early(node, reader_), late(other_node(world_, dice_, node), writer_);
+    early.on_answer = late.on_answer = std::bind_front(&Retainer::take_answer, this);
+    if (!write_first_topic(early, 3s) || !write_first_topic(late, 3s)) return;
+    const Disturbance disturbance(world_);
+    note("cuts off {} and {} while they retain messages", node.name(), late.node().name());
+    std::optional<Cuts> cuts(std::in_place);
+    cuts->isolate(world_, node);
+    cuts->isolate(world_, late.node());
+    const Time began = now();
+    if (write_first_topic(early, os::draw(dice_, 600ms, 900ms))) return;
+    early.on_answer = [](const mqtt::Publish&, bool) {};
+    const Value earlier = last_;
+    if (write_first_topic(late, os::draw(dice_, 600ms, 2s))) return;
+    cuts.reset();
+    // After a longer wait, the clocks may have drifted too far to tell the order.
+    if (!late.serve(began + 8s, [&] { return late.state().in_flight() == 0; })) return;
+    if (topics_.begin()->second.acknowledged == last_)
+      topics_.begin()->second.doubtful.erase(earlier);
+  }
+
   // REQUIRES: all is calm.
   void check_all_nodes() try {
     std::set<std::map<std::string, Value>> views;
@@ -189,11 +211,12 @@ void retain_messages(World& world, Dice& dice) {
   world.checks_after_disaster.emplace_back([retainer] { retainer->write_all_again(); });
 }
 
-void pause_retainer(World& world, Dice& dice) {
+void hold_up_retainer(World& world, Dice& dice) {
   const auto retainer = std::make_shared<Retainer>(world, dice);
   const Time began = now();
   try {
-    retainer->write_across_pause(pick(dice, world.nodes));
+    Node& node = pick(dice, world.nodes);
+    dice.one_in(2) ? retainer->write_across_pause(node) : retainer->write_across_cuts(node);
   } catch (const Closed& closed) {
     world.judge(closed, began, nullptr);
   }

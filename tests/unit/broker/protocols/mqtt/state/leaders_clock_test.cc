@@ -56,11 +56,20 @@ TEST(LeadersClock, AReadingFollowsOnlyEarlierStampsOfItsOwnClock) {
   LeadersClock clock(0);
   clock.note(1, 50'100, 100, 100);
   const LeadersClock::Reading reading = clock.read(200);
-  EXPECT_TRUE(reading.follows(clock.read(100).stamp()));
-  EXPECT_TRUE(reading.follows(clock.read(210).stamp()));
-  EXPECT_FALSE(reading.follows(clock.read(300).stamp()));
+  EXPECT_TRUE(reading.follows(clock.stamp(100)));
+  EXPECT_TRUE(reading.follows(clock.stamp(210)));
+  EXPECT_FALSE(reading.follows(clock.stamp(300)));
   clock.note(2, 10'000, 1000, 1000);
-  EXPECT_FALSE(reading.follows(clock.read(1000).stamp()));
+  EXPECT_FALSE(reading.follows(clock.stamp(1000)));
+}
+
+TEST(LeadersClock, AnAnswerThatArrivesLateDoesNotMoveAStampIntoTheFuture) {
+  LeadersClock quick(0), paused(0);
+  quick.note(1, 50'100, 100, 100);
+  paused.note(1, 50'100, 100, 30'000);
+  EXPECT_EQ(paused.stamp(90), quick.stamp(90));
+  EXPECT_EQ(paused.next_stamp(paused.stamp(90)), paused.stamp(91));
+  EXPECT_EQ(paused.next_stamp(paused.stamp(100)), paused.stamp(100));
 }
 
 TEST(LeadersClock, AReadingAfterTheLastAnswerAllowsOnlyForTheUsualDrift) {
