@@ -161,7 +161,8 @@ void Link::open() {
   if (error) return close(error.message());
   state_ = State::kOpen;
   heard_ = std::chrono::steady_clock::now();
-  if (!owner_->link_opened(shared_from_this())) close("the peer is not one of the cluster's nodes");
+  if (!owner_->link_opened(shared_from_this()))
+    close("the peer has not joined this cluster yet, or has left it");
 }
 
 void Link::close(const std::string& reason) {
