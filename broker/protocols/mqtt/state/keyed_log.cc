@@ -278,7 +278,7 @@ void KeyedLog::on_declared(const TopologyAnswer& /*answer*/) {
 void KeyedLog::on_published(const PublishAnswer& answer) {
   if (answer.taken == round_->messages()) return read();
   has_failed_write_ = round_->has_failed_mark = true;
-  round_->writes = 0;
+  round_->waiting += std::exchange(round_->writes, 0);
   round_->marks_clock = round_->marks_for_readers = false;
   count();
 }

@@ -71,8 +71,8 @@ class LeadersClock {
             latest_at(uptime) + drift};
   }
 
-  // The stamps of one clock have the order of their times. The stamp of an uptime before the last
-  // question is no later than the answer, even if that has taken long to arrive.
+  // The stamps of one clock have the order of their times. Up to the last `asked_at` of note(), a
+  // stamp is no later than the time that the leader has told, even if the answer has taken long.
   std::uint64_t stamp(std::uint64_t uptime) const {
     const std::uint64_t drift = (std::max(asked_at_, uptime) - uptime) / kPerDrift;
     return (latest_at(uptime) + drift) << 16 | read(uptime).clock;

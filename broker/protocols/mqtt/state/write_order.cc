@@ -34,20 +34,25 @@ KeyVersion WriteOrder::stamp(Write& write, std::string_view key, std::uint64_t n
   const auto found = index_.entries().find(key);
   const KeyVersion rival = found == index_.entries().end() ? KeyVersion{} : found->second.version;
   if (earlier && rival > *earlier && may_be_later(rival, write)) {
-    // The write has lost in the ordinary way, unless no clock can compare the two.
-    write.is_overtaken = !write.began.shares_clock(rival.nonce) && !began.shares_clock(rival.nonce);
+    // The write counts as stored and replaced, unless a change of epoch leaves the order open.
+    write.is_overtaken = rival.epoch != earlier->epoch &&
+                         !(began.shares_clock(rival.nonce) && began.precedes(rival.nonce));
     return {};
   }
-  if (!earlier && found != index_.entries().end() && is_overtaken(write, found->second, now)) {
+  if (!earlier && found != index_.entries().end() && is_overtaken(write, found->second, now) &&
+      !has_replaced(key, rival)) {
     write.is_overtaken = true;
     return {};
   }
   write.began = began;
-  write.stamp = above(rival, next_own_stamp(write.since));
+  const KeyVersion by_clock = next_own_stamp(write.since);
+  write.stamp = above(rival, by_clock);
+  if (write.stamp != by_clock || rival.nonce > by_clock.nonce)
+    raised_stamps_.insert_or_assign(std::string(key), OwnStamp{*write.stamp, index_.end()});
   return *write.stamp;
 }
 
-// A write that was held up yields to another node's write that this node had not read then, unless
+// A write that was held up yields to a write that this node had not read then, unless
 // a leader's clock shows that the other write began no later.
 bool WriteOrder::is_overtaken(const Write& write, const KeyedIndex::Entry& rival,
                               std::uint64_t now) const {
@@ -59,8 +64,15 @@ bool WriteOrder::is_overtaken(const Write& write, const KeyedIndex::Entry& rival
           ? rival.position >= *write.known_end && rival.version.epoch >= write.known_epoch
           : clock_.read(write.since).precedes(nonce) && !clock_.read(now).precedes(nonce);
   return (write.is_late || now >= write.since + kWriteHeldUp) && is_news &&
-         may_be_later(rival.version, write) &&
-         !std::ranges::binary_search(own_stamps_, rival.version, {}, &OwnStamp::version);
+         may_be_later(rival.version, write);
+}
+
+// Whether an earlier write of this node is the rival, or replaces it. If the later write yielded to
+// such a rival, the earlier one would stay.
+bool WriteOrder::has_replaced(std::string_view key, KeyVersion rival) const {
+  const auto raised = raised_stamps_.find(key);
+  return (raised != raised_stamps_.end() && raised->second.version >= rival) ||
+         std::ranges::binary_search(own_stamps_, rival, {}, &OwnStamp::version);
 }
 
 bool WriteOrder::may_be_later(KeyVersion rival, const Write& write) const {
@@ -78,7 +90,8 @@ KeyVersion WriteOrder::next_own_stamp(std::uint64_t since) {
 }
 
 // A write that does not yield replaces what its node has read, whatever the clocks say. Of equal
-// stamps, the one that is stored later wins.
+// stamps, the one that is stored later wins. A message of release 0.4.0 has no time, so its topic
+// gets an epoch of its own until the next mark.
 KeyVersion WriteOrder::above(KeyVersion rival, KeyVersion own) const {
   if (own > rival) return own;
   if (!clock_.read(0).shares_clock(rival.nonce)) return {rival.epoch + 1, own.nonce};
@@ -94,8 +107,9 @@ void WriteOrder::note_reading(std::uint64_t now, bool is_first) {
 void WriteOrder::tick(std::uint64_t now) {
   std::shift_left(earlier_ends_.begin(), earlier_ends_.end(), 1);
   earlier_ends_.back() = {now, index_.end()};
-  while (!own_stamps_.empty() && own_stamps_.front().end < earlier_ends_.front().second)
-    own_stamps_.pop_front();
+  const QueuePosition oldest = earlier_ends_.front().second;
+  while (!own_stamps_.empty() && own_stamps_.front().end < oldest) own_stamps_.pop_front();
+  std::erase_if(raised_stamps_, [oldest](const auto& each) { return each.second.end < oldest; });
 }
 
 }  // namespace coney

@@ -1,16 +1,18 @@
 #pragma once
-// Gives a node's writes to topics their versions, so that the write that began last wins, whichever
-// reaches the log last. A version, or *stamp*, is an epoch and the write's time by the leader's
-// clock. Pure.
+// Gives a node's writes to topics their versions, so that the order in which they reach the log
+// does not matter. A version, or *stamp*, is an epoch and the write's time by the leader's clock. A
+// write either yields to the value that its node has read, or gets a stamp that replaces it. Pure.
 //
 // Each node stores a mark before its first stamp by a leader's clock, and each such mark begins an
-// epoch. So all stamps of an epoch are of one clock, and their times decide. A write that meets a
-// new epoch before it is answered is stamped and stored again. Therefore a write with a higher
-// epoch has seen each answered write of a lower one, and stamp() has compared the two.
+// epoch. So times decide between two writes that have not seen each other. A write that meets a new
+// epoch before it is answered is stamped and stored again. Therefore a write with a higher epoch
+// has seen each answered write of a lower one, and stamp() has compared the two.
 
 #include <array>
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <utility>
 
@@ -30,7 +32,7 @@ class WriteOrder {
     std::optional<QueuePosition> known_end{};  // Of the log at that time, if it had been read.
     std::uint64_t known_epoch = 0;
     std::optional<KeyVersion> stamp{};  // Is unset before stamp(), and if the write yields.
-    bool is_overtaken = false;          // It yields, and must not be acknowledged.
+    bool is_overtaken = false;          // It has yielded, and does not count as replaced.
   };
 
   WriteOrder(const KeyedIndex& index, const LeadersClock& clock) : index_(index), clock_(clock) {}
@@ -57,6 +59,7 @@ class WriteOrder {
 
   QueuePosition end_at(std::uint64_t time) const;
   bool is_overtaken(const Write& write, const KeyedIndex::Entry& rival, std::uint64_t now) const;
+  bool has_replaced(std::string_view key, KeyVersion rival) const;
   bool may_be_later(KeyVersion rival, const Write& write) const;
   KeyVersion next_own_stamp(std::uint64_t since);
   KeyVersion above(KeyVersion rival, KeyVersion own) const;
@@ -65,9 +68,11 @@ class WriteOrder {
   const LeadersClock& clock_;
   std::uint64_t epoch_ = 0;
   KeyVersion last_stamp_;
-  // The time and the log's end at the last ticks, and this node's stamps since. Both ascend.
+  // The time and the log's end at the last ticks, and the stamps by the clock since. Both ascend.
   std::array<std::pair<std::uint64_t, QueuePosition>, 32> earlier_ends_{};
   Fifo<OwnStamp> own_stamps_;
+  // The writes of that period which have replaced a value with a later time.
+  std::map<std::string, OwnStamp, std::less<>> raised_stamps_;
 };
 
 }  // namespace coney

@@ -70,26 +70,37 @@ class Retainer {
     sleep(3s);
   }
 
-  // Two writes wait at two nodes that are cut off, and are released at the same moment.
+  // Writes wait at a node that is cut off. It returns when another node is cut off in the middle of
+  // later writes to the same topics.
   void write_across_cuts(Node& node) {
     MqttClient early(node, reader_), late(other_node(world_, dice_, node), writer_);
     early.on_answer = late.on_answer = std::bind_front(&Retainer::take_answer, this);
     if (!write_first_topic(early, 3s) || !write_first_topic(late, 3s)) return;
     const Disturbance disturbance(world_);
-    note("cuts off {} and {} while they retain messages", node.name(), late.node().name());
+    note("cuts off {} and then {} while they retain messages", node.name(), late.node().name());
+    const auto write_all = [this](MqttClient& client, Time pause) {
+      for (auto& [name, topic] : topics_) {
+        topic.doubtful.insert(++last_);
+        client.publish({name, std::to_string(last_), 1, true});
+        client.serve(now() + pause);
+      }
+    };
     std::optional<Cuts> cuts(std::in_place);
     cuts->isolate(world_, node);
-    cuts->isolate(world_, late.node());
-    const Time began = now();
-    if (write_first_topic(early, os::draw(dice_, 600ms, 900ms))) return;
     early.on_answer = [](const mqtt::Publish&, bool) {};
-    const Value earlier = last_;
-    if (write_first_topic(late, os::draw(dice_, 600ms, 2s))) return;
+    write_all(early, 0s);
+    const Value last_early = last_;
+    const Time began = now();
+    sleep(os::draw(dice_, 1200ms, 2s));
+    write_all(late, pick<Time>(dice_, {200us, 1ms, 5ms}));
+    cuts.emplace().isolate(world_, late.node());
+    early.serve(now() + 5s, [&] { return early.state().in_flight() == 0; });
     cuts.reset();
     // After a longer wait, the clocks may have drifted too far to tell the order.
-    if (!late.serve(began + 8s, [&] { return late.state().in_flight() == 0; })) return;
-    if (topics_.begin()->second.acknowledged == last_)
-      topics_.begin()->second.doubtful.erase(earlier);
+    if (!late.serve(began + 12s, [&] { return late.state().in_flight() == 0; })) return;
+    for (auto& [name, topic] : topics_) {
+      if (topic.acknowledged > last_early) topic.doubtful.clear();
+    }
   }
 
   // REQUIRES: all is calm.

@@ -125,6 +125,36 @@ TEST_F(WriteOrders, AHeldUpWriteYieldsToALaterOneThatIsStored) {
   EXPECT_TRUE(early.order.is_overtaken);
 }
 
+TEST_F(WriteOrders, AHeldUpWriteDoesNotYieldWhereItsNodesEarlierWriteHasWon) {
+  for (const bool is_stored_first : {true, false}) {
+    Write first{nodes_[0], "first", nodes_[0].order.begin(now_, 0, true)};
+    now_ += 300;
+    Write rival = begin(nodes_[1], "rival");
+    stamp_and_store(rival);
+    Write second{nodes_[0], "second", nodes_[0].order.begin(now_, 750, true)};
+    stamp(first);
+    if (is_stored_first) store(first);
+    stamp(second);
+    if (!is_stored_first) store(first);
+    store(second);
+    EXPECT_EQ(value(), "second");
+    EXPECT_FALSE(second.order.is_overtaken);
+  }
+}
+
+TEST_F(WriteOrders, AWriteThatHasLostTooLongAgoToTellTheOrderIsNotAcknowledged) {
+  Write early = begin(nodes_[0], "early");
+  Write late = begin(nodes_[1], "late");
+  stamp(late);
+  elect(7'000'000);
+  mark();
+  stamp_and_store(early);
+  store(late);
+  now_ += 60'000;
+  stamp(late);
+  EXPECT_TRUE(late.order.is_overtaken);
+}
+
 TEST_F(WriteOrders, AnAbandonedWriteLosesAlthoughItsLeadersClockWasAhead) {
   Write early = begin(nodes_[0], "early");
   stamp(early);
