@@ -17,6 +17,8 @@ namespace {
 // A mark is a tombstone with one of these keys, which are no topics. The second is for a mark that
 // begins an epoch of stamps, and does not count in marks().
 constexpr std::string_view kMarkKey = "#", kClockMarkKey = "+";
+// A tombstone with this key takes the place of a write that yields.
+constexpr std::string_view kBlankKey = "++";
 // The limit for the waiting writes, and that for the waiting readers.
 constexpr std::uint64_t kMostWaitingBytes = std::uint64_t{32} << 20;
 constexpr std::uint64_t kBytesPerRequest = 256;  // Besides those that its caller names.
@@ -112,8 +114,9 @@ bool KeyedLog::may_stamp() const {
 
 void KeyedLog::add(Write write) {
   shard_.check_thread();
+  write.bytes = write.message->body().size() + kBytesPerRequest;
+  set_write_bytes(write_bytes_ + write.bytes);
   writes_.push_back(std::move(write));
-  set_write_bytes(write_bytes_ + writes_.back().message->body().size() + kBytesPerRequest);
   begin_round();
 }
 
@@ -398,7 +401,8 @@ void KeyedLog::stamp_writes(Round& round) {
     Write& write = writes_[n];
     if (!std::exchange(write.needs_stamp, false)) continue;
     const KeyedRecord record = KeyedRecord::decode(*write.message).value();
-    write.message = record.encode(order_.stamp(write.order, record.key, shard_.uptime()));
+    const std::optional<KeyVersion> stamp = order_.stamp(write.order, record.key, shard_.uptime());
+    write.message = stamp ? record.encode(stamp) : KeyedRecord{kBlankKey}.encode();
   }
 }
 
@@ -409,12 +413,13 @@ void KeyedLog::take_stamps_back(Round& round) {
   for (std::size_t n = 0; n != writes_.size(); ++n) {
     if (!writes_[n].order.stamp) continue;
     writes_[n].needs_stamp = true;
+    if (n < stored) writes_[n].order.was_stored = true;
     round.writes = std::min(round.writes, n);
   }
   if (!readers_.empty()) writes_before_readers_ += stored - round.writes;
 }
 
-// A write that was not read back is repeated, which changes nothing.
+// A write that was not read back is repeated, and what has replaced it hides it again.
 void KeyedLog::end_round(bool has_read) {
   const auto keep = shared_from_this();
   const std::shared_ptr<Round> round = round_;
@@ -425,7 +430,7 @@ void KeyedLog::end_round(bool has_read) {
   for (round->writes = has_read ? round->writes : 0; round->writes != 0;) {
     --round->writes;
     const Write write = std::move(writes_.front());
-    set_write_bytes(write_bytes_ - write.message->body().size() - kBytesPerRequest);
+    set_write_bytes(write_bytes_ - write.bytes);
     writes_.pop_front();
     write.then(!write.order.is_overtaken);
   }

@@ -95,6 +95,7 @@ class KeyedLog : public std::enable_shared_from_this<KeyedLog> {
     std::function<void(bool)> then;
     bool needs_stamp = false;  // It waits until a round has read the log.
     WriteOrder::Write order{};
+    std::uint64_t bytes = 0;  // Its share of write_bytes_.
   };
   struct Reader {
     std::function<void(bool)> then;

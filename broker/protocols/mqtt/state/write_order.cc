@@ -28,7 +28,7 @@ QueuePosition WriteOrder::end_at(std::uint64_t time) const {
   return std::min(known, index_.end());
 }
 
-KeyVersion WriteOrder::stamp(Write& write, std::string_view key, std::uint64_t now) {
+std::optional<KeyVersion> WriteOrder::stamp(Write& write, std::string_view key, std::uint64_t now) {
   const std::optional<KeyVersion> earlier = std::exchange(write.stamp, std::nullopt);
   const LeadersClock::Reading began = clock_.read(write.since);
   const auto found = index_.entries().find(key);
@@ -37,19 +37,21 @@ KeyVersion WriteOrder::stamp(Write& write, std::string_view key, std::uint64_t n
     // The write counts as stored and replaced, unless a change of epoch leaves the order open.
     write.is_overtaken = rival.epoch != earlier->epoch &&
                          !(began.shares_clock(rival.nonce) && began.precedes(rival.nonce));
-    return {};
+    return std::nullopt;
   }
-  if (!earlier && found != index_.entries().end() && is_overtaken(write, found->second, now) &&
-      !has_replaced(key, rival)) {
-    write.is_overtaken = true;
-    return {};
-  }
+  // If a stored write has left no trace, a deletion has replaced it, and has been collected since.
+  write.is_overtaken =
+      found == index_.entries().end()
+          ? write.was_stored
+          : !earlier && is_overtaken(write, found->second, now) && !has_replaced(key, rival);
+  if (write.is_overtaken) return std::nullopt;
   write.began = began;
   const KeyVersion by_clock = next_own_stamp(write.since);
   write.stamp = above(rival, by_clock);
   if (write.stamp != by_clock || rival.nonce > by_clock.nonce)
-    raised_stamps_.insert_or_assign(std::string(key), OwnStamp{*write.stamp, index_.end()});
-  return *write.stamp;
+    raised_stamps_.insert_or_assign(std::string(key),
+                                    RaisedStamp{*write.stamp, rival, index_.end()});
+  return write.stamp;
 }
 
 // A write that was held up yields to a write that this node had not read then, unless
@@ -71,7 +73,8 @@ bool WriteOrder::is_overtaken(const Write& write, const KeyedIndex::Entry& rival
 // such a rival, the earlier one would stay.
 bool WriteOrder::has_replaced(std::string_view key, KeyVersion rival) const {
   const auto raised = raised_stamps_.find(key);
-  return (raised != raised_stamps_.end() && raised->second.version >= rival) ||
+  return (raised != raised_stamps_.end() &&
+          (rival == raised->second.version || rival == raised->second.replaced)) ||
          std::ranges::binary_search(own_stamps_, rival, {}, &OwnStamp::version);
 }
 
@@ -102,6 +105,8 @@ void WriteOrder::note_reading(std::uint64_t now, bool is_first) {
   // What the first reading finds may have any age, so it is no news to a later write.
   if (is_first) earlier_ends_.fill({now, index_.end()});
   epoch_ = std::min(epoch_, index_.end());
+  std::erase_if(raised_stamps_,
+                [this](const auto& each) { return each.second.end > index_.end(); });
 }
 
 void WriteOrder::tick(std::uint64_t now) {

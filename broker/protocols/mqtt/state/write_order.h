@@ -32,6 +32,7 @@ class WriteOrder {
     std::optional<QueuePosition> known_end{};  // Of the log at that time, if it had been read.
     std::uint64_t known_epoch = 0;
     std::optional<KeyVersion> stamp{};  // Is unset before stamp(), and if the write yields.
+    bool was_stored = false;            // With an earlier stamp.
     bool is_overtaken = false;          // It has yielded, and does not count as replaced.
   };
 
@@ -39,9 +40,9 @@ class WriteOrder {
 
   // Dates a write that has waited so long before it came here.
   Write begin(std::uint64_t now, std::uint64_t waited, bool has_read_log) const;
-  // A write that yields gets a version that loses against all others.
+  // Returns nullopt if the write yields. It must not be stored then.
   // REQUIRES: the log has been read up to its end since the write began, and writes come in order.
-  KeyVersion stamp(Write& write, std::string_view key, std::uint64_t now);
+  std::optional<KeyVersion> stamp(Write& write, std::string_view key, std::uint64_t now);
 
   std::uint64_t epoch() const { return epoch_; }
   // The log's last mark of a clock is at this position.
@@ -55,6 +56,10 @@ class WriteOrder {
   struct OwnStamp {
     KeyVersion version;
     QueuePosition end = 0;  // Of the log at that time.
+  };
+  struct RaisedStamp {
+    KeyVersion version, replaced;
+    QueuePosition end = 0;
   };
 
   QueuePosition end_at(std::uint64_t time) const;
@@ -71,8 +76,8 @@ class WriteOrder {
   // The time and the log's end at the last ticks, and the stamps by the clock since. Both ascend.
   std::array<std::pair<std::uint64_t, QueuePosition>, 32> earlier_ends_{};
   Fifo<OwnStamp> own_stamps_;
-  // The writes of that period which have replaced a value with a later time.
-  std::map<std::string, OwnStamp, std::less<>> raised_stamps_;
+  // The writes of that period which have replaced a value with a later time or a higher epoch.
+  std::map<std::string, RaisedStamp, std::less<>> raised_stamps_;
 };
 
 }  // namespace coney

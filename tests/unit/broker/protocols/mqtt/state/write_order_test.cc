@@ -21,7 +21,7 @@ class WriteOrders : public testing::Test {
     Node& node;
     std::string value;
     WriteOrder::Write order;
-    KeyVersion version{};
+    std::optional<KeyVersion> version{};
   };
 
   WriteOrders() {
@@ -33,7 +33,7 @@ class WriteOrders : public testing::Test {
   void mark() { log_.push_back(KeyedRecord{"+"}.encode()); }
   void store_other_topic() { log_.push_back(KeyedRecord{"other", {}, "x"}.encode(KeyVersion{})); }
   void store(const Write& write) {
-    log_.push_back(KeyedRecord{"t", {}, write.value}.encode(write.version));
+    if (write.version) log_.push_back(KeyedRecord{"t", {}, write.value}.encode(write.version));
   }
   void read(Node& node) {
     node.clock.note(leaders_origin_ / 1000, leaders_origin_ + now_, now_, now_);
@@ -153,6 +153,19 @@ TEST_F(WriteOrders, AWriteThatHasLostTooLongAgoToTellTheOrderIsNotAcknowledged) 
   now_ += 60'000;
   stamp(late);
   EXPECT_TRUE(late.order.is_overtaken);
+}
+
+TEST_F(WriteOrders, ASecondStampDoesNotUndoADeletionThatHasBeenCollected) {
+  Write write = begin(nodes_[0], "deleted");
+  stamp_and_store(write);
+  log_.push_back(KeyedRecord{"t"}.encode());
+  mark();
+  read(nodes_[0]);
+  nodes_[0].index.forget_garbage(nodes_[0].index.due_garbage(now_, 100).size());
+  write.order.was_stored = true;
+  stamp(write);
+  EXPECT_FALSE(write.version);
+  EXPECT_TRUE(write.order.is_overtaken);
 }
 
 TEST_F(WriteOrders, AnAbandonedWriteLosesAlthoughItsLeadersClockWasAhead) {
