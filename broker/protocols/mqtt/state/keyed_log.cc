@@ -413,7 +413,8 @@ void KeyedLog::take_stamps_back(Round& round) {
   for (std::size_t n = 0; n != writes_.size(); ++n) {
     if (!writes_[n].order.stamp) continue;
     writes_[n].needs_stamp = true;
-    if (n < stored) writes_[n].order.was_stored = true;
+    if (n < stored && KeyedRecord::decode(*writes_[n].message)->value)
+      writes_[n].order.has_stored_value = true;
     round.writes = std::min(round.writes, n);
   }
   if (!readers_.empty()) writes_before_readers_ += stored - round.writes;

@@ -39,10 +39,10 @@ std::optional<KeyVersion> WriteOrder::stamp(Write& write, std::string_view key, 
                          !(began.shares_clock(rival.nonce) && began.precedes(rival.nonce));
     return std::nullopt;
   }
-  // If a stored write has left no trace, a deletion has replaced it, and has been collected since.
+  // If a stored value has left no trace, a deletion has replaced it, and has been collected since.
   write.is_overtaken =
       found == index_.entries().end()
-          ? write.was_stored
+          ? write.has_stored_value
           : !earlier && is_overtaken(write, found->second, now) && !has_replaced(key, rival);
   if (write.is_overtaken) return std::nullopt;
   write.began = began;
@@ -54,8 +54,8 @@ std::optional<KeyVersion> WriteOrder::stamp(Write& write, std::string_view key, 
   return write.stamp;
 }
 
-// A write that was held up yields to a write that this node had not read then, unless
-// a leader's clock shows that the other write began no later.
+// A write that was held up yields to a write that this node had not read then, unless a leader's
+// clock shows that the other write began no later.
 bool WriteOrder::is_overtaken(const Write& write, const KeyedIndex::Entry& rival,
                               std::uint64_t now) const {
   const std::uint64_t nonce = rival.version.nonce;

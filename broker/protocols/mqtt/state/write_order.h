@@ -32,7 +32,7 @@ class WriteOrder {
     std::optional<QueuePosition> known_end{};  // Of the log at that time, if it had been read.
     std::uint64_t known_epoch = 0;
     std::optional<KeyVersion> stamp{};  // Is unset before stamp(), and if the write yields.
-    bool was_stored = false;            // With an earlier stamp.
+    bool has_stored_value = false;      // With an earlier stamp.
     bool is_overtaken = false;          // It has yielded, and does not count as replaced.
   };
 

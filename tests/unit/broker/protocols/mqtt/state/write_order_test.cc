@@ -162,7 +162,7 @@ TEST_F(WriteOrders, ASecondStampDoesNotUndoADeletionThatHasBeenCollected) {
   mark();
   read(nodes_[0]);
   nodes_[0].index.forget_garbage(nodes_[0].index.due_garbage(now_, 100).size());
-  write.order.was_stored = true;
+  write.order.has_stored_value = true;
   stamp(write);
   EXPECT_FALSE(write.version);
   EXPECT_TRUE(write.order.is_overtaken);
