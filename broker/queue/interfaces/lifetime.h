@@ -13,6 +13,7 @@ class Lifetime {
   template <typename Then>
   auto guard(Then then) {
     if (!token_) token_ = std::make_shared<char>();
+    // NOLINTNEXTLINE(performance-unnecessary-value-param): some callbacks take the answer over.
     return [token = std::weak_ptr<const void>(token_), then = std::move(then)](auto answer) {
       if (!token.expired()) then(std::move(answer));
     };
