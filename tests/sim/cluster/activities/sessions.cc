@@ -14,6 +14,7 @@ void declare_one_everywhere(World& world, Dice& dice) {
   Queue& queue = new_queue(world, dice);
   note("declares {} {} at all nodes", queue.name, to_json(queue.settings.arguments));
   std::vector<os::Thread*> instances;
+  instances.reserve(world.nodes.size());
   for (Node& node : world.nodes) {
     instances.push_back(&World::start_thread("declarer", [&, declares = !dice.one_in(3)] {
       world.attempt(node, [&](Client& client) {
@@ -125,6 +126,7 @@ void delete_under_users(World& world, Dice& dice) {
   if (!world.attempt(world.any_node(dice), [&](Client& client) { declare(client, queue); })) return;
   const Time moment = now() + pick<Time>(dice, {200ms, 4s});
   std::vector<os::Thread*> users;
+  users.reserve(world.nodes.size());
   for (Node& node : world.nodes) {
     users.push_back(
         &World::start_thread("user", [&, delay = os::draw(dice, 0s, 30ms), gets = dice.one_in(3)] {

@@ -152,6 +152,7 @@ void check_convergence(World& world) {
 void check_rest(World& world) {
   constexpr std::uint64_t kMostSlicesPerSecond = 2000;
   std::vector<std::uint64_t> before;
+  before.reserve(world.nodes.size());
   for (const Node& node : world.nodes) before.push_back(node.process()->slices());
   sleep(1s);
   for (std::size_t n = 0; n != world.nodes.size(); ++n) {

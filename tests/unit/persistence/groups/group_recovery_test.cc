@@ -21,6 +21,7 @@ GroupStart recover(const std::vector<GroupRecord>& records) {
 
 std::vector<RaftTerm> terms(const GroupStart& start) {
   std::vector<RaftTerm> list;
+  list.reserve(start.entries.size());
   for (const RaftEntry& one : start.entries) list.push_back(one.term);
   return list;
 }
