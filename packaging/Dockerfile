@@ -5,17 +5,17 @@
 #
 # That compiles the broker. With --build-arg PACKAGE=prebuilt, it takes the package of `./dev package` instead.
 ARG BASE=debian:bookworm-slim
+
+FROM $BASE AS package
 ARG PACKAGE=compiled
-
-FROM $BASE AS compiled
 COPY . /source
-RUN /source/dev package --plain && mkdir /package && cp /source/build/release/coney_*.deb /package
-
-FROM $BASE AS prebuilt
-COPY build/release/coney_*.deb /package/
-
-FROM $PACKAGE AS package
-COPY packaging/image-setup packaging/docker-entrypoint.sh /package/
+WORKDIR /source
+RUN case $PACKAGE in \
+      compiled) ./dev package --plain ;; \
+      prebuilt) ;; \
+      *) echo "PACKAGE must be compiled or prebuilt" >&2 && false ;; \
+    esac && \
+    mkdir /package && cp build/release/coney_*.deb packaging/image-setup packaging/docker-entrypoint.sh /package
 
 FROM $BASE
 RUN --mount=type=bind,from=package,source=/package,target=/package \
