@@ -78,18 +78,18 @@ TEST_F(SecondCopy, KeepsTheMessagesBehindItsSnapshot) {
   const auto snapshot_of = [](PositionRange live) {
     OperationWriter snapshot;
     snapshot.add(StateOperation{live.last + 1, {live}});
-    return *snapshot.take();
+    return snapshot.take();
   };
   const MessageRef message = queue_message("m");
   const StoredMessage stored(*message);
   OperationWriter five;
   for (QueuePosition position = 0; position != 5; ++position)
     five.add(PublishOperation{position, {}, {}, stored.prefix(), stored.data()});
-  copier.begin_copy(snapshot_of({0, 1}));
+  copier.begin_copy(*snapshot_of({0, 1}));
   copier.copy(five.take());
   copier.end_copy();
   ASSERT_EQ(queue.core().ready_count(), 5U);
-  copier.begin_copy(snapshot_of({1, 2}));
+  copier.begin_copy(*snapshot_of({1, 2}));
   copier.end_copy();
   EXPECT_EQ(queue.core().ready_count(), 4U);
 }
