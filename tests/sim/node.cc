@@ -104,9 +104,11 @@ void Node::check_acknowledged(const RaftMessage& message) const {
 
 void Node::install() {
   world_.trace.say(number_, "copies the leader's state");
-  // Longer than the leader waits before it sends the state again, now and then.
-  const std::uint64_t longest = world_.dice.one_in(4) ? 2500 : 100;
-  world_.schedule.after(world_.dice.between(1, longest) * kMillisecond, [this, life = life_] {
+  // Now and then a copy takes longer than the leader waits or keeps its entries. The next copy is
+  // then quick, because a real one sends only the messages that are still missing.
+  const bool is_slow = world_.dice.one_in(4) && last_copy_ <= world_.options.install * kMillisecond;
+  last_copy_ = world_.dice.between(1, is_slow ? 2500 : 100) * kMillisecond;
+  world_.schedule.after(last_copy_, [this, life = life_] {
     if (life == life_) guarded([&] { group_->installed(); });
   });
 }

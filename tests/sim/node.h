@@ -76,6 +76,7 @@ class Node {
   unsigned life_ = 0;
   Time armed_ = 0;  // 0: not
   RaftIndex said_again_ = 0;
+  Time last_copy_ = 0;  // How long the last copy took.
   RaftTerm led_ = 0;
 };
 
