@@ -76,7 +76,7 @@ void Faults::happen(Kind kind) {
     case Kind::kCutOff:
       return cut_off(one);
     case Kind::kSplit:
-      return split();
+      return split(world_.dice.below(1U << kNodes));
     case Kind::kStall:
       return stall_leader();
     case Kind::kHeal:
@@ -130,9 +130,8 @@ void Faults::cut_off(int node) {
   }
 }
 
-// Two halves, each of which may hold a majority of some members.
-void Faults::split() {
-  const std::uint64_t half = world_.dice.below(1U << kNodes);
+// Two halves, each of which may hold a majority of some members. `half` has a bit for each node.
+void Faults::split(std::uint64_t half) {
   const auto side = [half](int node) { return half >> (node - 1) & 1; };
   std::string others;
   for (int from = 1; from <= kNodes; ++from) {
@@ -156,10 +155,15 @@ void Faults::stall_leader() {
   world_.schedule.after(healed, [this] { heal(); });
 }
 
-// Members are told different things by two leaders, if R2 lets them.
+// Members are told different things by two leaders, if R2 lets them. For that, a change must reach
+// at most one other member.
 void Faults::change_members() {
-  if (!cluster_.change_members() || !splits_at_changes_ || over_ || world_.dice.one_in(2)) return;
-  split();
+  if (!cluster_.change_members() || !splits_at_changes_ || over_ || world_.dice.one_in(4)) return;
+  std::uint64_t half = 1U << (any_member() - 1);
+  for (int node = 1; node <= kNodes; ++node)
+    if (&cluster_.node(node) == cluster_.leader()) half |= 1U << (node - 1);
+  world_.network.heal();
+  split(half);
   happen(Kind::kRemove);
 }
 

@@ -18,6 +18,7 @@ class Faults {
   void end();
   // Lets the leader take a step towards the wanted members; the network may break at that moment.
   void change_members();
+  bool splits_at_changes() const { return splits_at_changes_; }
   // A member that may stay down without harm, or 0: the others have a majority of any members that
   // may be in force.
   int spare_node();
@@ -45,7 +46,7 @@ class Faults {
   void crash(int node, Time least_down = kMillisecond);
   void crash_leader_and(int node);
   void cut_off(int node);
-  void split();
+  void split(std::uint64_t half);
   void stall_leader();
   void heal();
   void transfer();

@@ -45,7 +45,9 @@ class Trial {
 
  private:
   int members_at_first() {
-    return world_.dice.percent(60) ? 3 : static_cast<int>(world_.dice.between(1, kNodes));
+    if (world_.dice.percent(50)) return 3;
+    // Only with an even number of members can two changes leave majorities that do not overlap.
+    return world_.dice.percent(40) ? 4 : static_cast<int>(world_.dice.between(1, kNodes));
   }
 
   static World& prepared(World& world, const TrialOptions& options) {
@@ -65,7 +67,8 @@ class Trial {
   }
 
   void reconcile() {
-    world_.schedule.after(50 * kMillisecond, [this] {
+    // Some trials ask a new leader for a change before it can have committed an entry.
+    world_.schedule.after((faults_.splits_at_changes() ? 2 : 50) * kMillisecond, [this] {
       faults_.change_members();
       reconcile();
     });
