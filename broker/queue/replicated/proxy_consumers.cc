@@ -4,6 +4,7 @@
 #include <cassert>
 #include <utility>
 
+#include "broker/queue/interfaces/consumer_gate.h"
 #include "broker/queue/wire/call_coding.h"
 
 namespace coney {
