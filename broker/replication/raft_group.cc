@@ -303,6 +303,10 @@ RaftIndex RaftGroup::match(MemberId member) const {
   return member == self_ ? last() : coney_engine_match(engine_, static_cast<std::uint64_t>(member));
 }
 
+RaftIndex RaftGroup::stored_by(MemberId member) const {
+  return member == self_ ? coney_engine_stored(engine_) : match(member);
+}
+
 RaftTerm RaftGroup::term_of(RaftIndex index) const {
   if (index == snapshot_.index) return snapshot_.term;
   return index < first_ || index > last() ? 0 : at(index).term;

@@ -195,6 +195,9 @@ class RaftGroup {
   const Members& members() const { return members_; }  // The committed membership.
   // Leader only: the last entry that a member is known to have.
   RaftIndex match(MemberId member) const;
+  // Leader only: the last entry on a member's disk. The followers can commit an entry that the
+  // leader has not synced yet.
+  RaftIndex stored_by(MemberId member) const;
   // This member installs a snapshot or waits for one, so its state machine is incomplete.
   bool needs_snapshot() const { return promise_.has_value(); }
   // The snapshot to install after RaftOutput::install.

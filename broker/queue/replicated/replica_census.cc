@@ -38,9 +38,9 @@ bool ReplicaCensus::update(const RaftGroup& group, Milliseconds now) {
 
 ReplicaState::Progress ReplicaCensus::progress_of(const RaftGroup& group, MemberId member) const {
   using enum ReplicaState::Progress;
-  const RaftIndex match = group.match(member);
-  if (match < due_ || std::ranges::count(installing_, member) != 0) return kBehind;
-  return match < group.applied() ? kCurrent : kComplete;
+  const RaftIndex stored = group.stored_by(member);
+  if (stored < due_ || std::ranges::count(installing_, member) != 0) return kBehind;
+  return stored < group.applied() ? kCurrent : kComplete;
 }
 
 bool ReplicaCensus::is_current_voter(MemberId member) const {

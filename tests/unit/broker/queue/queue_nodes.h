@@ -119,7 +119,7 @@ class Node {
   std::shared_ptr<QueueSettings> settings = std::make_shared<QueueSettings>();
   std::weak_ptr<const QueueSettings> newest_settings;  // It expires with the newest replica.
   std::unique_ptr<QueueProxy> queue;
-  bool is_up = true, log_fails = false;
+  bool is_up = true, log_fails = false, log_stalls = false;
   PublishSequence published = 0;
 };
 
@@ -160,7 +160,7 @@ class QueueNodes : public testing::Test {
     node.queue->compact();  // as a shard does at any time
     const bool ends = std::exchange(node.host.turn_ends, false);
     if (ends) node.queue->end_turn();
-    const bool logs = node.journal.submit();
+    const bool logs = !node.log_stalls && node.journal.submit();
     if (logs) node.queue->disk().logged(!node.log_fails);
     return ends || logs;
   }
