@@ -5,6 +5,7 @@ import itertools
 import json
 import pathlib
 import shutil
+import signal
 import subprocess
 import sys
 import tarfile
@@ -118,6 +119,28 @@ def from_cluster():
         with nodes(Restored(backup, 4, free_port(), ())) as (single,):
             expect(drain(single, "copied"), [b"a", b"b"])
         publish(one, "copied", b"The old cluster goes on.")
+
+
+@check("the backup of a leader that was paused has what the others have confirmed and declared, or says so")
+def after_pause():
+    with cluster_of(3) as (one, two, _):
+        with one.channel() as channel:
+            channel.queue_declare("old", durable=True, arguments={"x-queue-type": "quorum"})
+        publish(one, "old", b"a")
+        one.process.send_signal(signal.SIGSTOP)
+        try:
+            publish(two, "old", b"b")
+            with two.channel() as channel:
+                channel.queue_declare("new", durable=True)
+            backup = one.directory / "backup"
+            command = subprocess.Popen([*one.tool(), "backup", backup], stdout=subprocess.PIPE,
+                                       stderr=subprocess.STDOUT, text=True)
+        finally:
+            one.process.send_signal(signal.SIGCONT)
+        output = command.communicate(timeout=PATIENCE)[0]
+        with nodes(Restored(backup, 4, free_port(), ())) as (restored,):
+            assert drain(restored, "old") == [b"a", b"b"] or "queue 'old'" in output, output
+            assert "new" in restored.ctl("list_queues", "name") or "the definitions" in output, output
 
 
 def stored_in(node, queue):

@@ -51,9 +51,11 @@ Result<NodeReplicas> watch_replicas(Context& context, const std::string& node,
     NodeReplicas replicas;
     if (!rows->is_array()) return replicas;
     for (const boost::json::value& row : rows->get_array()) {
+      const bool has_leader = row.at("has_leader").as_bool();
+      const auto* confirmed = row.as_object().if_contains("has_confirmed_leader");  // Not in 0.4.0.
       replicas[queue_name_of(row.as_object())] = {
-          text_at(row.as_object(), "state"), row.at("wanted").as_bool(),
-          row.at("has_leader").as_bool(), row.at("can_write").as_bool()};
+          text_at(row.as_object(), "state"), row.at("wanted").as_bool(), has_leader,
+          row.at("can_write").as_bool(), confirmed ? confirmed->as_bool() : has_leader};
     }
     if (is_over(replicas)) return replicas;
     std::this_thread::sleep_for(pause);

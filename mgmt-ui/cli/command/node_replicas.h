@@ -27,7 +27,7 @@ std::string critical_queues_text(const boost::json::object& departure);
 // A row of GET /api/coney/nodes/{node}/replicas.
 struct NodeReplica {
   std::string state;
-  bool is_wanted = false, has_leader = false, can_write = false;
+  bool is_wanted = false, has_leader = false, can_write = false, has_confirmed_leader = false;
 
   bool is_current() const { return state == "current" || state == "complete"; }
 };

@@ -5,7 +5,9 @@
 #include <sys/resource.h>
 
 #include <algorithm>
+#include <ostream>
 #include <set>
+#include <thread>
 
 #include "broker/model/arguments/resource_text.h"
 #include "broker/model/stats/replica_state.h"
@@ -37,6 +39,19 @@ struct Gaps {
   QueueTroubles missing, unverified;
 };
 
+// Waits a few seconds for the node's disk to have the definitions that were changed before this
+// call.
+Result<bool> await_definitions(Context& context) {
+  using namespace std::chrono_literals;
+  const auto until = std::chrono::steady_clock::now() + 3s;
+  for (;; std::this_thread::sleep_for(200ms)) {
+    const auto answer = context.node.find("/api/coney/storage/catch-up");
+    if (!answer) return answer.error();
+    if (!answer->is_object() || answer->at("current").as_bool()) return true;  // 0.4.0 cannot tell.
+    if (std::chrono::steady_clock::now() > until) return false;
+  }
+}
+
 // Waits a few seconds for each replica to have the messages that were confirmed before this call.
 Result<Gaps> await_replicas(Context& context) {
   constexpr std::chrono::milliseconds kLongestLag(ReplicaState::kLongestLag);
@@ -47,7 +62,7 @@ Result<Gaps> await_replicas(Context& context) {
     for (const auto& [queue, replica] : replicas) {
       const bool has_all =
           replica.state == "complete" || (replica.is_current() && waited > kLongestLag);
-      if (has_all && replica.is_wanted && replica.has_leader) gaps.checked.insert(queue);
+      if (has_all && replica.is_wanted && replica.has_confirmed_leader) gaps.checked.insert(queue);
     }
     return waited > 2 * kLongestLag || std::ranges::all_of(replicas, [&](const auto& each) {
              return gaps.checked.contains(each.first);
@@ -93,6 +108,14 @@ std::optional<Failure> report_gaps(Context& context, Gaps gaps, Run& run) {
 }
 
 Outcome take_of_node(Context& context, Run& run) {
+  const auto has_definitions = await_definitions(context);
+  if (!has_definitions) return has_definitions.error();
+  if (!*has_definitions) {
+    run.gaps.push_back("the definitions: " + run.node +
+                       " has not caught up with a majority, so they may be outdated");
+    context.progress << "The backup may be incomplete:\n  " << run.gaps.back() << '\n'
+                     << std::flush;
+  }
   auto gaps = await_replicas(context);
   if (!gaps) return gaps.error();
   allow_many_files();

@@ -48,7 +48,8 @@ class SourceSurvey {
         services_.statistics().now() - began_ > ReplicaState::kLongestLag;
     const QueueCopies replicas = copies.of(queue);
     std::set<NodeNumber>& current = current_[queue.stored_id];
-    const bool is_vouched = replicas.leader != NodeNumber{} && !copies.is_silent(replicas.leader);
+    const bool is_vouched =
+        copies.has_confirmed_leader(queue) && !copies.is_silent(replicas.leader);
     bool has_all = true;
     for (const QueueCopy& copy : replicas.members) {
       if (is_vouched && (copy.is_complete || (copy.is_current && has_outwaited_lag)))

@@ -79,6 +79,15 @@ NodeRequest whole_row(const Call& call) {
       {{"replicas", std::string(call.request.parameter("replicas").value_or("false"))}});
 }
 
+// Answers when this node's disk has the definitions that were committed before the request.
+Reply catch_up(Call& call) {
+  return Later([&call](const Respond& respond) {
+    call.services.submit(CatchUp{}, [respond](const TopologyAnswer& caught_up) {
+      respond(json_answer(json::object{{"current", !caught_up.error}}));
+    });
+  });
+}
+
 // For `coneyctl backup`, which reads the files itself; see persistence/backup/backup.h.
 Reply keep_log_files(Call& call) {
   constexpr std::int64_t kLongest = 600;
@@ -97,6 +106,7 @@ Reply keep_log_files(Call& call) {
 }  // namespace
 
 void add_storage(RouteTable& table) {
+  table.add("/api/coney/storage/catch-up", {get(Need::kAdministrator, catch_up)});
   table.add("/api/coney/storage/keep-log", {post(Need::kAdministrator, keep_log_files)});
   table.add("/api/coney/storage/health",
             {at_all_nodes(get(Need::kMonitoring, list_health), whole_row)});

@@ -112,6 +112,7 @@ Answer replicas_of_node(const Call& call, const ClusterCopies& all) {
                                   {"state", state_of_copy(call, copies.at(*node))},
                                   {"wanted", is_wanted},
                                   {"has_leader", copies.leader != NodeNumber{}},
+                                  {"has_confirmed_leader", all.has_confirmed_leader(*queue)},
                                   {"can_write", all.can_write(*node)}});
     }
   }

@@ -64,7 +64,22 @@ json::object ClusterCopies::own_report() const {
   }
   return {{"disk_alarm", services_.alarms().disk},
           {"unfinished_replicas", std::move(unfinished)},
-          {"lagging_followers", lagging_followers()}};
+          {"lagging_followers", lagging_followers()},
+          {"leaders", known_leaders()}};
+}
+
+// Each element has a replicated queue and its leader's node.
+json::array ClusterCopies::known_leaders() const {
+  json::array leaders;
+  for (const auto& [vhost_name, vhost] : catalog_.vhosts()) {
+    for (const auto& [name, queue] : vhost->queues) {
+      const QueueStats* stats = services_.statistics().tables().find(queue->id);
+      if (!stats || queue->members.empty()) continue;
+      leaders.emplace_back(json::array{static_cast<std::uint64_t>(queue->stored_id),
+                                       static_cast<std::uint64_t>(stats->gauges.leader)});
+    }
+  }
+  return leaders;
 }
 
 // Each element has a queue that this node leads, a follower's node, and that follower's progress.
@@ -107,6 +122,12 @@ void ClusterCopies::take_report(NodeNumber node, const Answer& answer) {
           static_cast<ReplicaState::Progress>(number("/2"));
     }
   }
+  using Pairs = std::vector<std::pair<std::uint64_t, std::uint64_t>>;
+  if (const auto leaders = json::try_value_to<Pairs>(field("/0/leaders"))) {
+    auto& named = leaders_[node];
+    for (const auto& [queue, leader] : *leaders)
+      named[StoredQueueId{queue}] = static_cast<NodeNumber>(leader);
+  }
   const json::value unfinished = field("/0/unfinished_replicas");
   if (!unfinished.is_array()) return;
   for (const json::value& id : unfinished.get_array())
@@ -121,6 +142,23 @@ bool ClusterCopies::runs(NodeNumber node) const {
 
 bool ClusterCopies::can_write(NodeNumber node) const {
   return !failing_.contains(node) && !alarmed_.contains(node);
+}
+
+bool ClusterCopies::names_leader(NodeNumber node, StoredQueueId queue, NodeNumber leader) const {
+  const auto named = leaders_.find(node);
+  if (named == leaders_.end()) return runs(node) && !is_silent(node);
+  const auto found = named->second.find(queue);
+  return found != named->second.end() && found->second == leader;
+}
+
+bool ClusterCopies::has_confirmed_leader(const CatalogQueue& queue) const {
+  const QueueCopies copies = of(queue);
+  const auto confirms = [&](const QueueCopy& copy) {
+    return copy.votes && names_leader(copy.node, queue.stored_id, copies.leader);
+  };
+  return copies.leader != NodeNumber{} &&
+         2 * std::ranges::count_if(copies.members, confirms) >
+             std::ranges::count_if(copies.members, &QueueCopy::votes);
 }
 
 QueueCopy ClusterCopies::copy_at(const CatalogQueue& queue, NodeNumber node, bool votes) const {

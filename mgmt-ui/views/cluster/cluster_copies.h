@@ -42,11 +42,16 @@ class ClusterCopies {
   bool has_failing_log(NodeNumber node) const { return failing_.contains(node); }
   // The node has not answered the survey.
   bool is_silent(NodeNumber node) const { return silent_.contains(node); }
+  // A majority of the voters have named the queue's leader in this survey. A leader that was paused
+  // or cut off may not know of its successor, and then takes its own replica for complete.
+  bool has_confirmed_leader(const CatalogQueue& queue) const;
 
  private:
   void ask_nodes(Services& services, const Then& then) const;
   void take_report(NodeNumber node, const Answer& answer);
   boost::json::array lagging_followers() const;
+  boost::json::array known_leaders() const;
+  bool names_leader(NodeNumber node, StoredQueueId queue, NodeNumber leader) const;
   ReplicaState::Progress progress_of(const CatalogQueue& queue, NodeNumber leader,
                                      const ReplicaState& replica) const;
   bool runs(NodeNumber node) const;
@@ -60,6 +65,8 @@ class ClusterCopies {
   // As the leaders have answered. On a slow link their statistics can be many seconds older.
   std::map<std::pair<NodeNumber, StoredQueueId>, ReplicaState::Progress> lagging_;
   std::set<std::pair<NodeNumber, StoredQueueId>> unfinished_;
+  // The leaders that each node knows. A node of 0.4.0 names none, and has no entry.
+  std::map<NodeNumber, std::map<StoredQueueId, NodeNumber>> leaders_;
 };
 
 // The catalog asks for a replica of the queue on this node.
