@@ -113,7 +113,8 @@ Outcome take_of_node(Context& context, Run& run) {
   if (!*has_definitions) {
     run.gaps.push_back("the definitions: " + run.node +
                        " has not caught up with a majority, so they may be outdated");
-    context.progress << "The backup may be incomplete:\n  " << run.gaps.back() << '\n'
+    context.progress << "The backup may lack the latest changes of the definitions, because the "
+                        "node has not caught up with a majority.\n"
                      << std::flush;
   }
   auto gaps = await_replicas(context);
