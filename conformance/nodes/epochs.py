@@ -15,7 +15,7 @@ from conformance.checks import check, expect, run_all
 from conformance.mqtt import packets
 from conformance.mqtt.packets import Kind, Will
 from conformance.mqtt.stage import LASTING, Place
-from conformance.nodes.scene import EVERY_NODE, await_view, cluster, cut_off, halted, run, until
+from conformance.nodes.scene import EVERY_NODE, await_view, cluster, cut_off, halted, paused, run, until
 from conformance.nodes.vhosts import across_nodes
 from conformance.streams import stage as streams
 from conformance.streams.frames import Code, Key, from_offset, numbers, string, table
@@ -234,20 +234,21 @@ def leave(client):
 
 @across_nodes(Place, "a retained message behind an abandoned CONNECT does not replace another client's later one")
 def abandoned_retained(first, second, _third):
-    new = first.connect("new")
-    for client in (new, second.connect("neighbour")):
-        client.publish("t", "first", retain=True)
-    new.subscribe("done")
-    with halted(1):
-        old = second.dial()
-        old.write(packets.connect("old", user=f"{first.vhost}:guest", password="guest"))
-        old.send("t", "stale", qos=0, retain=True)
-        old.send("done", "x", qos=0)
-        time.sleep(1)  # Nodes cannot tell the order of messages that arrive at nearly the same time.
-        new.publish("t", "new", retain=True)
-        leave(old)
-    expect(new.texts(1), ["x"])
-    expect(second.connect("viewer").subscribe("t").texts(1), ["new"])
+    new = first.connect("new").subscribe("done")
+    # After a short pause, CONNACK follows the client's last packet within one step of the kernel's clock.
+    for topic, fault in ("short", paused), ("long", halted):
+        for client in (new, second.connect(f"neighbour-{topic}")):
+            client.publish(topic, "first", retain=True)
+        with fault(1):
+            old = second.dial()
+            old.write(packets.connect(f"old-{topic}", user=f"{first.vhost}:guest", password="guest"))
+            old.send(topic, "stale", qos=0, retain=True)
+            old.send("done", "x", qos=0)
+            time.sleep(1 if fault is halted else 0.4)  # After 0.3 s in its socket, a message counts as held up.
+            new.publish(topic, "new", retain=True)
+            leave(old)
+        expect(new.texts(1), ["x"])
+        expect((topic, second.connect(f"viewer-{topic}").subscribe(topic).texts(1)), (topic, ["new"]))
 
 
 @across_nodes(Place, "a retained message right behind a slow CONNECT replaces the will of the previous connection")

@@ -2,6 +2,7 @@
 
 import contextlib
 import json
+import os
 import pathlib
 import signal
 import sys
@@ -80,16 +81,24 @@ def await_view(nodes):
 
 
 @contextlib.contextmanager
-def halted(number):
-    """The body runs once the other nodes have given it up."""
-    await_view(EVERY_NODE)
+def paused(number):
+    """The body runs as soon as the node stands still."""
     process = cluster.nodes[number].process
     process.send_signal(signal.SIGSTOP)
     try:
-        await_view(EVERY_NODE - {number})
+        os.waitid(os.P_PID, process.pid, os.WSTOPPED | os.WNOWAIT)
         yield
     finally:
         process.send_signal(signal.SIGCONT)
+
+
+@contextlib.contextmanager
+def halted(number):
+    """The body runs once the other nodes have given it up."""
+    await_view(EVERY_NODE)
+    with paused(number):
+        await_view(EVERY_NODE - {number})
+        yield
 
 
 @contextlib.contextmanager

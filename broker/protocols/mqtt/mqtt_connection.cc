@@ -187,7 +187,7 @@ std::optional<Shard::Clock::time_point> MqttConnection::arrival_of_publish(std::
   const Shard::Clock::duration delay = input_delay(), pause = shard().connections().recent_pause();
   const bool counts_pause = pause > delay && qos != 0 && peer_has_ended(transport().fd());
   const Shard::Clock::time_point came_at = shard().now() - (counts_pause ? pause : delay);
-  if (came_at >= accepted_at_) return came_at;
+  if (came_at >= accepted_at_ && !has_left_before_connack_) return came_at;
   const bool follows_will = std::hash<std::string_view>()(topic) == earlier_will_topic_;
   return follows_will || !peer_has_ended(transport().fd()) ? accepted_at_ : connect_came_at_;
 }
@@ -201,6 +201,7 @@ void MqttConnection::note_claim(Shard::Clock::time_point connect_came_at,
 void MqttConnection::accept(bool session_present, std::string_view properties) {
   is_accepted_ = true;
   accepted_at_ = shard().now();
+  has_left_before_connack_ = shard().is_in_cluster() && peer_has_ended(transport().fd());
   send(mqtt::connack(version(), Reason::kSuccess, session_present, properties));
 }
 
