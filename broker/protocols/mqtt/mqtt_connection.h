@@ -91,7 +91,7 @@ class MqttConnection final : public ClientConnection {
   bool is_accepted_ = false;
   bool has_input_behind_connect_ = false;
   bool has_left_before_connack_ = false;  // The kernel's clock is too coarse to tell that later.
-  MqttTraffic traffic_;  // The part that the MqttService has not been given yet.
+  MqttTraffic traffic_;                   // The part that the MqttService has not been given yet.
 };
 
 }  // namespace coney

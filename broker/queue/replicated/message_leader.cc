@@ -6,6 +6,7 @@
 #include "broker/model/message/waiting_message.h"
 #include "broker/queue/core/message_sorter.h"
 #include "broker/queue/local/queue_tap.h"
+#include "broker/queue/replicated/joined_slices.h"
 #include "broker/queue/wire/call_coding.h"
 
 namespace coney {
@@ -241,6 +242,10 @@ void MessageLeader::subscribe(const ProxyId& proxy, SubscribeCall& call, QueueAn
 
 void MessageLeader::answer_browses() {
   assert(replica_.serves());
+  const auto read_slice = [this](const BrowseCall& call, BrowseThen then) {
+    if (!replica_.serves()) return then({.gone = true});
+    queue_.browse(call, lifetime_.guard(std::move(then)));
+  };
   for (const Browse& browse : std::exchange(browses_, {})) {
     const auto then = [this, proxy = browse.proxy, number = browse.number](BrowseSlice slice) {
       slice.time = queue_.host().wall_time();
@@ -249,7 +254,7 @@ void MessageLeader::answer_browses() {
       replica_.send(proxy, CallAnswer{number, encode_slice(std::move(slice))});
       queue_.host().end_turn_later(queue_.id());
     };
-    queue_.browse(browse.call, lifetime_.guard(then));
+    join_slices(read_slice, browse.call, then);
   }
 }
 
