@@ -1,5 +1,6 @@
 #include "tests/sim/cluster/connection.h"
 
+#include <sys/socket.h>
 #include <unistd.h>
 
 #include <array>
@@ -27,6 +28,11 @@ void Connection::await(std::string_view request, const std::function<bool()>& is
     violate(6, "{} has not answered {} for {:.0f} s", node_.name(), request,
             seconds(now() - asked_at));
   }
+}
+
+void Connection::end_output() {
+  flush();
+  ::shutdown(fd_, SHUT_WR);
 }
 
 void Connection::end(Closed closed) {

@@ -31,6 +31,8 @@ class Connection {
   void add_proxy_header();
   // Checks that the node answers in time (guarantee 6).
   void await(std::string_view request, const std::function<bool()>& is_answered);
+  // Sends the output and the end of the stream. The node's answers still arrive.
+  void end_output();
   [[noreturn]] void end(Closed closed);
 
  private:

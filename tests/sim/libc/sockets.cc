@@ -195,9 +195,11 @@ int getsockopt(int fd, int level, int name, void* value, socklen_t* size) noexce
     if (level == SOL_SOCKET && name == SO_PEERCRED)
       return give(ucred{1, geteuid(), 0}, value, size);
     if (level != IPPROTO_TCP || name != TCP_INFO) return status_of(-ENOPROTOOPT);
-    const auto age =
-        (coney::sim::os::scheduler().now() - each.received_at()) / std::chrono::milliseconds(1);
-    return give(tcp_info{.tcpi_last_data_recv = static_cast<std::uint32_t>(age),
+    const auto age_of = [now = coney::sim::os::scheduler().now()](auto time) {
+      return static_cast<std::uint32_t>((now - time) / std::chrono::milliseconds(1));
+    };
+    return give(tcp_info{.tcpi_last_data_sent = age_of(each.sent_at()),
+                         .tcpi_last_data_recv = age_of(each.received_at()),
                          .tcpi_bytes_received = each.received_bytes()},
                 value, size);
   });

@@ -109,6 +109,7 @@ void Socket::establish(Socket& listener) {
   peer_->local_ = remote_;
   peer_->remote_ = local_;
   peer_->state_ = state_ = State::kConnected;
+  peer_->sent_at_ = sent_at_ = scheduler().now();
   network().connections_.push_back(peer_);
   listener.backlog_.push_back(peer_);
   listener.notify();
@@ -172,6 +173,7 @@ long Socket::write(std::string_view bytes) {
   if (bytes.empty()) return -EAGAIN;
   system().record(bytes);
   this_process().note_output();
+  sent_at_ = scheduler().now();
   // A write does not always arrive in one piece.
   const std::size_t first = network().dice_.one_in(16) ? network().dice_.below(bytes.size()) : 0;
   if (first != 0) send(Segment::Kind::kData, bytes.substr(0, first));

@@ -91,6 +91,7 @@ class Socket final : public Descriptor {
   std::size_t unread_bytes() const { return inbox_.size(); }
   std::uint64_t received_bytes() const { return received_; }
   Time received_at() const { return received_at_; }
+  Time sent_at() const { return sent_at_; }  // Before the first byte, the handshake counts.
 
   // With this set, the socket fails two seconds after its peer's machine has lost power.
   bool keeps_alive = false;
@@ -126,7 +127,7 @@ class Socket final : public Descriptor {
   std::size_t bytes_in_flight_ = 0;
   std::string inbox_;
   std::uint64_t received_ = 0;
-  Time received_at_{};
+  Time received_at_{}, sent_at_{};
   bool has_sent_end_ = false, has_received_end_ = false, is_silenced_ = false;
   bool was_full_ = false;  // A writer may be waiting for room.
   int error_ = 0;

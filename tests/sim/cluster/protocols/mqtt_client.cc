@@ -123,4 +123,17 @@ void MqttClient::take_answer(const mqtt::Packet& packet) {
   if (on_answer) on_answer(message, is_accepted);
 }
 
+HastyMqttClient::HastyMqttClient(Node& node, const mqtt::Connect& connect,
+                                 const mqtt::Publish& message)
+    : Connection(node, 1883), protocol_(connect) {
+  add_proxy_header();
+  protocol_.publish(message);
+  serve(now());
+}
+
+void HastyMqttClient::leave() {
+  protocol_.disconnect();
+  end_output();
+}
+
 }  // namespace coney::sim::cluster

@@ -66,4 +66,19 @@ class MqttClient final : public Connection {
   bool has_disconnected_ = false;
 };
 
+// A client that sends its message right behind CONNECT, and heeds no answer.
+class HastyMqttClient final : public Connection {
+ public:
+  HastyMqttClient(Node& node, const mqtt::Connect& connect, const mqtt::Publish& message);
+
+  void leave();
+
+ private:
+  std::string& output() override { return protocol_.output(); }
+  void add_input(std::string_view /*bytes*/) override {}
+  bool take_frame() override { return false; }
+
+  mqtt::Protocol protocol_;
+};
+
 }  // namespace coney::sim::cluster

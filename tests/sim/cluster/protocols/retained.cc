@@ -70,6 +70,27 @@ class Retainer {
     sleep(3s);
   }
 
+  // The same with a client that connects during the pause, and leaves before it has ended.
+  void write_behind_connect(Node& node) {
+    // The first client may create the logs. A pause of their leader would always be long.
+    MqttClient late(other_node(world_, dice_, node), writer_), neighbour(node, reader_);
+    neighbour.on_answer = late.on_answer = std::bind_front(&Retainer::take_answer, this);
+    if (!write_first_topic(late, 3s) || !write_first_topic(neighbour, 3s) || node.is_claimed)
+      return;
+    const Disturbance disturbance(world_);
+    std::optional<Pause> pause(std::in_place, world_, node);
+    auto& [name, topic] = *topics_.begin();
+    topic.abandoned.insert(++last_);
+    HastyMqttClient early(node, passing_client(world_, dice_, "hasty"),
+                          {name, std::to_string(last_), 0, true});
+    sleep(pick<Time>(dice_, {400ms, 400ms, 2s}));  // A short pause ends no link between nodes.
+    write_first_topic(late, 5s);
+    early.leave();
+    sleep(pick<Time>(dice_, {4ms, 100ms}));  // No packet of a client takes longer.
+    pause.reset();
+    sleep(3s);
+  }
+
   // Writes wait at a node that is cut off. It returns when another node is cut off in the middle of
   // later writes to the same topics.
   void write_across_cuts(Node& node) {
@@ -227,7 +248,9 @@ void hold_up_retainer(World& world, Dice& dice) {
   const Time began = now();
   try {
     Node& node = pick(dice, world.nodes);
-    dice.one_in(2) ? retainer->write_across_pause(node) : retainer->write_across_cuts(node);
+    std::invoke(pick(dice, {&Retainer::write_across_pause, &Retainer::write_behind_connect,
+                            &Retainer::write_across_cuts}),
+                *retainer, node);
   } catch (const Closed& closed) {
     world.judge(closed, began, nullptr);
   }
