@@ -7,6 +7,11 @@
 namespace coney {
 namespace {
 
+bool comes_first_backward(const BrowsedMessage& one, const BrowsedMessage& other) {
+  return one.place.level == other.place.level ? one.place.position > other.place.position
+                                              : one.place.level < other.place.level;
+}
+
 class SliceJoiner : public std::enable_shared_from_this<SliceJoiner> {
  public:
   SliceJoiner(SliceSource source, const BrowseCall& call, BrowseThen then)
@@ -21,11 +26,10 @@ class SliceJoiner : public std::enable_shared_from_this<SliceJoiner> {
 
   void add(BrowseSlice slice) {
     if (slice.gone || slice.failed) return then_(std::move(slices_ == 0 ? slice : joined_));
-    if (slice.chunk) {
-      std::uint64_t unreadable = 0;
-      slice.messages = messages_of(*slice.chunk, unreadable);
-      if (rest_.backward) std::ranges::reverse(slice.messages);
-    }
+    std::uint64_t unreadable = 0;
+    if (slice.chunk) slice.messages = messages_of(*slice.chunk, unreadable);
+    // A chunk's messages ascend in either direction, also if the queue has unpacked the chunk.
+    if (rest_.backward) std::ranges::sort(slice.messages, comes_first_backward);
     const std::uint64_t seen = slice.messages.size() + slice.passed;
     for (BrowsedMessage& each : slice.messages) {
       bytes_ += each.message->size();

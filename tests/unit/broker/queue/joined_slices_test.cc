@@ -53,5 +53,22 @@ TEST_F(JoinedSlicesTest, LeavesAFailingChunkToTheNextCall) {
   EXPECT_EQ(second.next, (MessagePlace{0, 3}));
 }
 
+TEST(JoinedSlicesBackward, TheMessagesOfUnpackedChunksDescend) {
+  const auto source = [](const BrowseCall& rest, const BrowseThen& then) {
+    const QueuePosition first = rest.from.value().position - 2;
+    BrowseSlice slice{.next = first == 0 ? std::nullopt : std::optional(MessagePlace{0, first})};
+    for (const QueuePosition at : {first, first + 1})
+      slice.messages.push_back({{0, at}, queue_message("m"), {}});
+    then(std::move(slice));
+  };
+  std::vector<QueuePosition> positions;
+  join_slices(source, {.backward = true, .from = MessagePlace{0, 6}},
+              [&positions](const BrowseSlice& slice) {
+                for (const BrowsedMessage& each : slice.messages)
+                  positions.push_back(each.place.position);
+              });
+  EXPECT_EQ(positions, (std::vector<QueuePosition>{5, 4, 3, 2, 1, 0}));
+}
+
 }  // namespace
 }  // namespace coney::test
