@@ -9,8 +9,10 @@ namespace {
 
 using FindingKinds = std::set<std::string>;
 
-// An incomplete answer may lack findings, but must have no others.
-void expect_findings(const World& world, const FindingKinds& wanted, bool may_be_incomplete) {
+// What an answer may be like that calls itself incomplete. It never has other findings.
+enum class Incomplete : std::uint8_t { kNever, kWithAllFindings, kWithSomeFindings };
+
+void expect_findings(const World& world, const FindingKinds& wanted, Incomplete incomplete) {
   for (const Node& node : world.nodes) {
     if (!node.is_up()) continue;
     const HttpAnswer answer = node.get("/api/coney/findings");
@@ -26,9 +28,10 @@ void expect_findings(const World& world, const FindingKinds& wanted, bool may_be
     kinds.erase("clock_differs");     // The simulated clocks drift apart.
     // Another queue of the run may have most of its replicas on a node that is down.
     if (wanted.contains("node_down")) kinds.erase("no_majority");
-    const bool is_right = answer.body.at("complete").as_bool()
-                              ? kinds == wanted
-                              : may_be_incomplete && std::ranges::includes(wanted, kinds);
+    const bool is_complete = answer.body.at("complete").as_bool();
+    const bool may_lack = !is_complete && incomplete == Incomplete::kWithSomeFindings;
+    const bool is_right = (is_complete || incomplete != Incomplete::kNever) &&
+                          (may_lack ? std::ranges::includes(wanted, kinds) : kinds == wanted);
     if (!is_right) violate(9, "{} reports {}", node.name(), boost::json::serialize(answer.body));
   }
 }
@@ -36,7 +39,7 @@ void expect_findings(const World& world, const FindingKinds& wanted, bool may_be
 void restart_in_turn(World& world, Dice& dice, const FindingKinds& wanted) {
   const auto watch_for = [&](Time time) {
     for (const Time end = now() + time; now() < end; sleep(2s))
-      expect_findings(world, wanted, true);
+      expect_findings(world, wanted, Incomplete::kWithSomeFindings);
   };
   for (Node& node : world.nodes) {
     {
@@ -47,7 +50,7 @@ void restart_in_turn(World& world, Dice& dice, const FindingKinds& wanted) {
     watch_for(10s);
   }
   sleep(25s);
-  expect_findings(world, wanted, false);
+  expect_findings(world, wanted, Incomplete::kNever);
 }
 
 void keep_findings_through_restarts(World& world, Dice& dice) {
@@ -73,12 +76,18 @@ void report_outage(World& world, Dice& dice) {
   plain_queue(world, dice, cast.first, QueueType::kClassic);
   plain_queue(world, dice, cast.first, QueueType::kQuorum);
   sleep(35s);  // The graces that began with the nodes have ended by then.
-  expect_findings(world, {}, false);
+  expect_findings(world, {}, Incomplete::kNever);
   const Claim claim(world, cast.first);
   const bool crashes = dice.one_in(2);
   crashes ? cast.first.kill() : cast.first.stop();
   sleep(crashes ? 20s : 55s);
-  expect_findings(world, {"node_down", "queue_down", "replicas_down"}, false);
+  const FindingKinds outage{"node_down", "queue_down", "replicas_down"};
+  if (!crashes) {
+    // If the node has made the inspections, its successor gives other queues' replicas a new grace.
+    expect_findings(world, outage, Incomplete::kWithAllFindings);
+    sleep(15s);
+  }
+  expect_findings(world, outage, Incomplete::kNever);
 }
 
 // A worker of Celery exits if this declaration fails.
