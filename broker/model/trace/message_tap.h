@@ -54,6 +54,8 @@ class MessageTap {
   virtual ~MessageTap() = default;
   // A message may be a StreamRun of the step's queue.
   virtual void see(const MessageStep& step, std::span<const MessageRef> messages) = 0;
+  // The step's message is only on disk, and is not read just to be shown.
+  virtual void miss(const MessageStep& step) = 0;
 };
 
 }  // namespace coney

@@ -37,6 +37,7 @@ class QueueSink {
   virtual void deliver_batch(const ConsumerKey& /*key*/, const ConsumerOptions& /*consumer*/,
                              QueuePosition /*first*/, MessageBatch&& /*messages*/) {}
   // The message may not stay. dead_letter() follows if there is a dead letter exchange.
+  // The message is null if only the disk has it.
   virtual void dies(QueuePosition /*position*/, const MessageRef& /*message*/, DeathReason) {}
   // Only while the settings name a dead letter exchange.
   virtual void dead_letter(DeadLetter letter) = 0;

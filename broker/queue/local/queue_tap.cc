@@ -7,12 +7,13 @@ namespace {
 
 using StepKind = MessageStep::Kind;
 
+// The message is null if only the disk has it.
 void tap_queue(MessageQueue& queue, MessageStep step, const MessageRef& message) {
   assert(queue.host().tap());
   step.vhost = queue.record().vhost;
   step.queue = queue.record().name;
   if (!queue.is_replicated()) step.position.reset();
-  queue.host().tap()->see(step, {&message, 1});
+  message ? queue.host().tap()->see(step, {&message, 1}) : queue.host().tap()->miss(step);
 }
 
 void tap_if_ready(MessageQueue& queue, QueuePosition position, std::string_view reason) {
@@ -37,7 +38,7 @@ void tap_if_ready(MessageQueue& queue, QueuePosition position, std::string_view 
     MessageStep step{.kind = returns ? StepKind::kRequeued : StepKind::kAcknowledged};
     if (!returns) step.position = at;
     const MessageLane::Entry& entry = *queue.core().lanes().of(at).find(place_of(at));
-    if (!entry.is_hollow()) tap_queue(queue, step, entry.message);
+    tap_queue(queue, step, entry.is_hollow() ? MessageRef() : entry.message);
   }
 }
 

@@ -38,11 +38,14 @@ class Recording {
   // A shard had no time to look at so many steps.
   void skip(std::size_t steps) { skipped_.fetch_add(steps, std::memory_order_relaxed); }
   std::uint64_t skipped() const { return skipped_; }
+  // A step's message was only on disk.
+  void miss() { missed_.fetch_add(1, std::memory_order_relaxed); }
+  std::uint64_t missed() const { return missed_; }
 
  private:
   const Clock::time_point ends_at_;
   std::atomic<State> state_ = State::kRunning;
-  std::atomic<std::uint64_t> skipped_ = 0;
+  std::atomic<std::uint64_t> skipped_ = 0, missed_ = 0;
 
   mutable std::mutex mutex_;
   std::vector<std::string> events_;

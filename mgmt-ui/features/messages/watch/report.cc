@@ -63,6 +63,11 @@ json::array gaps_of(const Call& call, const Parts& parts) {
     if (const auto skipped = part.at("skipped").to_number<std::uint64_t>())
       gaps.emplace_back(
           fmt::format("{} was too busy to compare {} events with the filter.", node, skipped));
+    // A node of release 0.4.0 does not count them.
+    if (const json::value* missed = part.if_contains("missed"); missed && *missed != 0)
+      gaps.emplace_back(
+          fmt::format("{} has left out events whose messages were only on disk, {} in all.", node,
+                      missed->to_number<std::uint64_t>()));
   }
   for (const std::string_view node : absent)
     gaps.emplace_back(fmt::format(
@@ -93,7 +98,8 @@ json::object part_of(const Call& call, const Watch& watch) {
           {"state", Recording::kStateNames.at(state)},
           {"node", call.config().node_name},
           {"late", watch.is_late},
-          {"skipped", watch.recording.skipped()}};
+          {"skipped", watch.recording.skipped()},
+          {"missed", watch.recording.missed()}};
 }
 
 Recording::State state_of(const json::object& part) {

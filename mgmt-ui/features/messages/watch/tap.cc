@@ -14,6 +14,13 @@ void Tap::see(const MessageStep& step, std::span<const MessageRef> messages) {
   }
 }
 
+void Tap::miss(const MessageStep& step) {
+  if (purpose_of(step.queue, true) == QueuePurpose::kState) return;
+  for (const WatchPtr& watch : watches_) {
+    if (watch->vhost == step.vhost && watch->recording.runs(now_())) watch->recording.miss();
+  }
+}
+
 void Tap::look_at(Watch& watch, const MessageStep& step, const MessageRef& message) {
   const Clock::time_point began = now_();
   if (!watch.recording.runs(began)) return;

@@ -21,6 +21,7 @@ class Tap final : public MessageTap {
       : catalog_(catalog), config_(config), watches_(std::move(watches)), now_(std::move(now)) {}
 
   void see(const MessageStep& step, std::span<const MessageRef> messages) override;
+  void miss(const MessageStep& step) override;
 
  private:
   void look_at(Watch& watch, const MessageStep& step, const MessageRef& message);

@@ -224,5 +224,14 @@ TEST_F(WatchesTest, ABusyShardSkipsMessagesAndSaysSo) {
   EXPECT_EQ(body_of(path_).at("gaps").as_array().size(), 1U);
 }
 
+TEST_F(WatchesTest, AStepWhoseMessageIsOnDiskIsAGapInItsOwnVhost) {
+  start();
+  Tap tap(directory_.catalog(), services().config(), watches_.all());
+  tap.miss({.kind = MessageStep::Kind::kAcknowledged, .vhost = "other", .queue = "open"});
+  EXPECT_TRUE(body_of(path_).at("gaps").as_array().empty());
+  tap.miss({.kind = MessageStep::Kind::kAcknowledged, .vhost = "/", .queue = "open"});
+  EXPECT_EQ(body_of(path_).at("gaps").as_array().size(), 1U);
+}
+
 }  // namespace
 }  // namespace coney::management::watch
