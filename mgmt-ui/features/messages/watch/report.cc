@@ -65,9 +65,9 @@ json::array gaps_of(const Call& call, const Parts& parts) {
           fmt::format("{} was too busy to compare {} events with the filter.", node, skipped));
     // A node of release 0.4.0 does not count them.
     if (const json::value* missed = part.if_contains("missed"); missed && *missed != 0)
-      gaps.emplace_back(
-          fmt::format("{} has left out events whose messages were only on disk, {} in all.", node,
-                      missed->to_number<std::uint64_t>()));
+      gaps.emplace_back(fmt::format(
+          "{} could not compare some events with the filter, because their messages were on disk.",
+          node));
   }
   for (const std::string_view node : absent)
     gaps.emplace_back(fmt::format(
