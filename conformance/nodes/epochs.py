@@ -95,6 +95,22 @@ def replaced_member(first, second, _third):
     expect((old.lost_stream(), old.has_got(Key.DELIVER), new.read_up_to(0)), ("s", False, {0: b"once"}))
 
 
+@across_nodes(streams.Place, "a later leader knows that an active consumer was replaced, and leaves other groups alone")
+def replaced_under_earlier_leader(first, second, third):
+    new, old, other = first.writer(), second.connect(), third.connect()
+    other.subscribe("s", **{**streams.GROUP, "name": "other"})
+    old.subscribe("s", **streams.GROUP)
+    expect((other.turn(), old.turn()), ((0, True), (0, True)))
+    new.subscribe("s", **streams.GROUP)
+    with cut_off(1):
+        expect(new.turn(), (0, True))
+        new.publish([b"once"])
+        expect(new.unsubscribe(), Code.OK)
+        first.broker.ctl("transfer_leadership", "-p", first.vhost, "s", cluster.name_of(2))
+    expect((old.lost_stream(), old.has_got(Key.DELIVER)), ("s", False))
+    expect((other.read_up_to(0), other.has_got(Key.METADATA_UPDATE)), ({0: b"once"}, False))
+
+
 @across_nodes(streams.Place, "a leader that was halted does not start a reader before its offset")
 def deposed_leader(first, second, _third):
     first.writer()

@@ -17,6 +17,7 @@ enum class OperationKind : std::uint8_t {
   kAnnotate,
   kAccept,
   kTrack,
+  kTrackTurn,  // It has a kind of its own, so that version 0.4.0 skips it.
 };
 
 constexpr std::size_t kLargeEntry = 4096;
@@ -136,7 +137,8 @@ void append(std::string& to, const TrackOperation& track) {
               (track.value ? kTracksValue : 0) | (track.follows ? kTrackFollows : 0));
   if (track.value) numbers.put(*track.value);
   if (track.follows) numbers.put(*track.follows);
-  append(to, OperationKind::kTrack, numbers, track.name);
+  append(to, track.kind == Tracked::kTurn ? OperationKind::kTrackTurn : OperationKind::kTrack,
+         numbers, track.name);
 }
 
 void read_origin(encoding::Cursor& from, PublishOrigin& origin) {
@@ -251,6 +253,9 @@ bool read(OperationKind kind, encoding::Cursor& from, QueueOperation& into) {
       return true;
     case OperationKind::kTrack:
       into = read_track(from);
+      return true;
+    case OperationKind::kTrackTurn:
+      into.emplace<TrackOperation>(read_track(from)).kind = Tracked::kTurn;
       return true;
   }
   return false;

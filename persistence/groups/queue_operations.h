@@ -89,7 +89,7 @@ struct AnnotateOperation {
 struct AcceptOperation {
   PublishOrigin origin;
 };
-enum class Tracked : std::uint8_t { kOffset, kPublishingId };
+enum class Tracked : std::uint8_t { kOffset, kPublishingId, kTurn };
 // Changes a number that a stream keeps under a name; see stream_tracking.h.
 struct TrackOperation {
   Tracked kind{};

@@ -37,8 +37,12 @@ std::vector<TrackedValue> StreamTracking::all(Tracked kind) const {
   return {table_of(kind).values.begin(), table_of(kind).values.end()};
 }
 
+bool StreamTracking::empty() const {
+  return std::ranges::all_of(tables_, [](const Table& table) { return table.places.empty(); });
+}
+
 void StreamTracking::write(OperationWriter& to) const {
-  for (const Tracked kind : {Tracked::kOffset, Tracked::kPublishingId}) {
+  for (const Tracked kind : {Tracked::kOffset, Tracked::kPublishingId, Tracked::kTurn}) {
     for (const TrackedValue& each : table_of(kind).values)
       to.add(TrackOperation{kind, each.name, each.value});
   }

@@ -1,6 +1,7 @@
 #pragma once
-// The numbers that a stream keeps under names: the offsets that consumers have stored, and the
-// highest publishing ids of publishers. They take no offsets and outlive retention. Pure.
+// The numbers that a stream keeps under names: the offsets that consumers have stored, the
+// highest publishing ids of publishers, and the last turn that was given in each group of readers.
+// They take no offsets and outlive retention. Pure.
 
 #include <array>
 #include <cstdint>
@@ -34,13 +35,13 @@ class StreamTracking {
   StreamTracking(StreamTracking&&) = default;
   StreamTracking& operator=(StreamTracking&&) = default;
 
-  // A publishing id never falls. Returns false, and changes nothing, if the name lacks the id that
+  // Only an offset can fall. Returns false, and changes nothing, if the name lacks the id that
   // the operation is to follow.
   bool apply(const TrackOperation& track);
   std::optional<std::uint64_t> find(Tracked kind, std::string_view name) const;
   // The name that has been unchanged for the longest time comes first.
   std::vector<TrackedValue> all(Tracked kind) const;
-  bool empty() const { return tables_[0].places.empty() && tables_[1].places.empty(); }
+  bool empty() const;
   bool is_full(Tracked kind) const { return table_of(kind).places.size() == kMostNames; }
   // Adds the operations that make an empty table equal to this one.
   void write(OperationWriter& to) const;
@@ -55,7 +56,7 @@ class StreamTracking {
   Table& table_of(Tracked kind) { return tables_[static_cast<std::size_t>(kind)]; }
   const Table& table_of(Tracked kind) const { return tables_[static_cast<std::size_t>(kind)]; }
 
-  std::array<Table, 2> tables_;
+  std::array<Table, 3> tables_;
 };
 
 }  // namespace coney

@@ -13,9 +13,11 @@ bool ConsumerGroups::may_be_replaced(const StreamReader& reader, const LinkGrant
   const auto is_later = [&state](const Member& each) {
     return each.holds && each.turn >= state.turn;
   };
-  return state.holds_turn &&
-         (last_given_ > state.turn ||
-          (group != groups_.end() && std::ranges::any_of(group->second, is_later)));
+  const std::optional<std::uint64_t> given = tracking_->find(Tracked::kTurn, reader.group);
+  // A full table may have displaced the group.
+  const bool was_passed_on = given ? *given > state.turn : tracking_->is_full(Tracked::kTurn);
+  return state.holds_turn && (was_passed_on || (group != groups_.end() &&
+                                                std::ranges::any_of(group->second, is_later)));
 }
 
 void ConsumerGroups::join(const ConsumerKey& key, const StreamReader& reader,
@@ -25,7 +27,8 @@ void ConsumerGroups::join(const ConsumerKey& key, const StreamReader& reader,
   const auto place = std::upper_bound(
       group.begin(), group.end(), reader.joined_at,
       [](std::uint64_t time, const Member& member) { return time < member.reader.joined_at; });
-  group.insert(place, {key, reader});
+  last_turn_ = std::max(last_turn_, tracking_->find(Tracked::kTurn, reader.group).value_or(0));
+  group.insert(place, {key, reader, last_turn_});
   names_.emplace(key, reader.group);
   report(key, state);
 }
@@ -98,7 +101,6 @@ ConsumerGroups::Member& ConsumerGroups::choose(Group& group) {
 
 LinkNoticeMail ConsumerGroups::tell(Member& member, LinkNotice::Kind kind) {
   member.turn = ++last_turn_;
-  if (kind == LinkNotice::Kind::kActive) last_given_ = last_turn_;
   member.is_told = member.holds = true;
   member.is_stopping = kind == LinkNotice::Kind::kWaiting;
   return {member.key, {kind, member.turn}};
@@ -119,6 +121,18 @@ std::vector<LinkNoticeMail> ConsumerGroups::decide() {
   std::vector<LinkNoticeMail> notices;
   for (const std::string& name : std::exchange(changed_, {})) decide(groups_.at(name), notices);
   return notices;
+}
+
+std::optional<TrackOperation> ConsumerGroups::track_of(const LinkNoticeMail& mail) const {
+  if (mail.notice.kind != LinkNotice::Kind::kActive) return std::nullopt;
+  return TrackOperation{Tracked::kTurn, names_.at(mail.consumer), mail.notice.question};
+}
+
+bool ConsumerGroups::awaits(const LinkNoticeMail& mail) const {
+  const auto name = names_.find(mail.consumer);
+  if (name == names_.end()) return false;
+  const auto member = std::ranges::find(groups_.at(name->second), mail.consumer, &Member::key);
+  return member->joined_after < mail.notice.question;
 }
 
 }  // namespace coney

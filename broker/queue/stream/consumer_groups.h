@@ -14,11 +14,15 @@
 #include "broker/base/link_credit.h"
 #include "broker/model/arguments/stream_reading.h"
 #include "broker/queue/interfaces/queue_client.h"
+#include "persistence/groups/stream_tracking.h"
 
 namespace coney {
 
 class ConsumerGroups {
  public:
+  // `tracking` outlives it, and has the turns that any leader has given.
+  explicit ConsumerGroups(const StreamTracking& tracking) : tracking_(&tracking) {}
+
   // Later notices get higher numbers than those of all earlier leaders.
   void enter_term(std::uint64_t term) { last_turn_ = std::max(last_turn_, term << 18); }
   // The reader believes that it has the turn, but another may have had it while the reader was out
@@ -35,14 +39,20 @@ class ConsumerGroups {
   bool has_changes() const { return !changed_.empty(); }
   // Returns what the members are to be told after the changes.
   std::vector<LinkNoticeMail> decide();
+  // What a replicated stream has to commit before it sends this notice from decide(). The name
+  // lives as long as the member.
+  std::optional<TrackOperation> track_of(const LinkNoticeMail& mail) const;
+  // Returns false if the notice's member has left since decide(), even if it has joined again.
+  bool awaits(const LinkNoticeMail& mail) const;
   std::vector<GroupMember> members() const;
 
  private:
   struct Member {
     ConsumerKey key;
     StreamReader reader;
-    std::uint64_t turn = 0;  // The last notice that any leader is known to have sent it.
-    bool is_told = false;    // This leader has sent that notice.
+    std::uint64_t joined_after = 0;  // The last notice of any group before it joined.
+    std::uint64_t turn = 0;          // The last notice that any leader is known to have sent it.
+    bool is_told = false;            // This leader has sent that notice.
     bool holds = false;
     bool is_stopping = false;
     bool is_silent = false;
@@ -54,11 +64,11 @@ class ConsumerGroups {
   void decide(Group& group, std::vector<LinkNoticeMail>& notices);
   LinkNoticeMail tell(Member& member, LinkNotice::Kind kind);
 
+  const StreamTracking* tracking_;
   std::map<std::string, Group> groups_;
   std::map<ConsumerKey, std::string> names_;
   std::set<std::string> changed_;
   std::uint64_t last_turn_ = 0;
-  std::uint64_t last_given_ = 0;  // The last notice by which this leader has made a member active.
 };
 
 }  // namespace coney

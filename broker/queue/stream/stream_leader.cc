@@ -34,7 +34,7 @@ bool StreamLeader::is_idle() {
 void StreamLeader::resign() {
   for (const ConsumerKey& key : stream_.core().consumers()) stream_.end_subscription(key);
   consumers_.clear();
-  stream_.groups() = {};
+  stream_.groups() = ConsumerGroups(stream_.core().tracking());
   stream_.publisher().forget_uncommitted_ids();
   stream_.importer().resign();
 }

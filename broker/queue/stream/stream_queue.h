@@ -128,6 +128,7 @@ class StreamQueue final : public Queue, public StoredQueue, public CacheUser, pr
 
   // ---- for the stream protocol: stream_queue_calls.cc ----
   void serve_readers();
+  void tell_member(const LinkNoticeMail& mail);
   std::optional<QueueAnswer> answer(const ReadEntries& call, QueueCaller&& caller);
   std::optional<QueueAnswer> answer(const FindStart& call, QueueCaller&& caller);
   std::optional<QueueAnswer> answer(const QueryTracked& call, QueueCaller&& caller);
@@ -156,7 +157,7 @@ class StreamQueue final : public Queue, public StoredQueue, public CacheUser, pr
   StreamImporter importer_{*this};
   const QueuePosition initial_offset_;
   WaitingReads reads_{*this};
-  ConsumerGroups groups_;
+  ConsumerGroups groups_{core_.tracking()};
   LateOffsets late_offsets_;
   UncommittedOffsets uncommitted_offsets_;
   std::uint64_t groups_paused_until_ = 0;  // By QueueHost::uptime().

@@ -9,7 +9,17 @@ void StreamQueue::serve_readers() {
   if (!groups_.has_changes() || !may_answer()) return;
   if (host_.uptime() < groups_paused_until_) return;
   if (replica_ && replica_->all_know_epochs()) groups_.enter_term(replica_->raft_term());
-  for (const LinkNoticeMail& each : groups_.decide()) notify(each.consumer, each.notice);
+  for (const LinkNoticeMail& each : groups_.decide()) tell_member(each);
+}
+
+// A member begins only when all later leaders will know that its predecessor has been replaced.
+void StreamQueue::tell_member(const LinkNoticeMail& mail) {
+  if (!replica_) return notify(mail.consumer, mail.notice);
+  if (const std::optional<TrackOperation> turn = groups_.track_of(mail)) replica_->log(*turn);
+  replica_->when_committed([this, mail] {
+    if (groups_.awaits(mail)) notify(mail.consumer, mail.notice);
+  });
+  host_.end_turn_later(id_);
 }
 
 std::optional<QueueAnswer> StreamQueue::answer(const ReadEntries& call, QueueCaller&& caller) {

@@ -104,6 +104,15 @@ TEST(QueueOperations, ThoseOfStreamsKeepTheirBytesForEver) {
               !offset.follows);
 }
 
+TEST(QueueOperations, ATurnHasAKindOfItsOwn) {
+  const std::string frozen = "\x0b\x03\x02\x07g";
+  OperationWriter writer;
+  writer.add(TrackOperation{Tracked::kTurn, "g", 7});
+  EXPECT_EQ(*writer.take(), frozen);
+  const auto turn = std::get<TrackOperation>(read_all(frozen).at(0));
+  EXPECT_TRUE(turn.kind == Tracked::kTurn && turn.name == "g" && turn.value == 7U);
+}
+
 TEST(QueueOperations, ARunCannotBeginBeforeTheFirstPosition) {
   OperationWriter writer;
   writer.add(PublishOperation{1, {}, {.further = 2}, "p", "run"});

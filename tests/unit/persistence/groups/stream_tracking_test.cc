@@ -64,13 +64,13 @@ TEST(StreamTracking, AFurtherNameDisplacesTheOneThatWasUnchangedLongest) {
 TEST(StreamTracking, AgreesWithANaiveListAndOutlastsBeingWritten) {
   std::mt19937_64 random(test::seed_of_this_run());
   StreamTracking tracking;
-  std::array<std::vector<TrackedValue>, 2> lists;
+  std::array<std::vector<TrackedValue>, 3> lists;
   for (int step = 0; step != 2000; ++step) {
-    const auto kind = static_cast<Tracked>(random() % 2);
+    const auto kind = static_cast<Tracked>(random() % lists.size());
     const std::string name(random() % 20, 'n');
     std::vector<TrackedValue>& list = lists.at(static_cast<std::size_t>(kind));
     const auto known = std::ranges::find(list, name, &TrackedValue::name);
-    const std::uint64_t floor = known != list.end() && kind == kIds ? known->value : 0;
+    const std::uint64_t floor = known != list.end() && kind != kOffsets ? known->value : 0;
     if (known != list.end()) list.erase(known);
     const auto value = random() % 5 == 0 ? std::nullopt : std::optional<std::uint64_t>(random());
     if (value) list.push_back({name, std::max(*value, floor)});

@@ -27,7 +27,7 @@ class GroupWorld {
   }
   // The members subscribe with what their proxies know, and some notices are lost.
   void change_leader() {
-    leader_ = {};
+    leader_ = ConsumerGroups(tracking_);
     for (auto& [number, member] : members_) {
       member.notices.resize(random_() % (member.notices.size() + 1));
       subscribe(number);
@@ -116,7 +116,8 @@ class GroupWorld {
 
   const std::optional<std::uint32_t> partition_;
   std::mt19937_64 random_;
-  ConsumerGroups leader_;
+  StreamTracking tracking_;
+  ConsumerGroups leader_{tracking_};
   std::map<ConsumerNumber, Member> members_;
   ConsumerNumber last_ = 0;
 };
@@ -162,6 +163,50 @@ TEST(ConsumerGroups, AnOperatorEndsTheWaitForAHandOver) {
   world.settle();
   EXPECT_FALSE(world.leader().members().at(0).is_active);
   EXPECT_TRUE(world.leader().members().at(1).is_active);
+}
+
+// Gives the turn of a group to a new member, which then leaves. Returns the member's last state.
+LinkGrant pass_through(StreamTracking& tracking, const std::string& group) {
+  const ConsumerKey key{ConnectionId{}, 1, 1};
+  ConsumerGroups leader(tracking);
+  leader.join(key, {group}, {});
+  const LinkNoticeMail mail = leader.decide().at(0);
+  tracking.apply(leader.track_of(mail).value());
+  return {.holds_turn = true, .turn = mail.notice.question};
+}
+
+TEST(ConsumerGroups, ANewLeaderKnowsWhoseTurnHasBeenPassedOn) {
+  StreamTracking tracking;
+  const LinkGrant first = pass_through(tracking, "g");
+  const LinkGrant of_another_group = pass_through(tracking, "other");
+  const LinkGrant second = pass_through(tracking, "g");
+  const ConsumerGroups leader(tracking);
+  EXPECT_TRUE(leader.may_be_replaced({"g"}, first));
+  EXPECT_FALSE(leader.may_be_replaced({"g"}, second));
+  EXPECT_FALSE(leader.may_be_replaced({"other"}, of_another_group));
+  EXPECT_FALSE(leader.may_be_replaced({"g"}, {})) << "a waiting member may always return";
+}
+
+TEST(ConsumerGroups, AMemberCountsAsReplacedWhenOtherGroupsHaveDisplacedItsTurn) {
+  StreamTracking tracking;
+  const LinkGrant state = pass_through(tracking, "g");
+  for (std::size_t n = 0; n != StreamTracking::kMostNames; ++n)
+    pass_through(tracking, std::to_string(n));
+  EXPECT_TRUE(ConsumerGroups(tracking).may_be_replaced({"g"}, state));
+}
+
+TEST(ConsumerGroups, AMemberThatHasJoinedAgainAwaitsNoEarlierNotice) {
+  const StreamTracking tracking;
+  const ConsumerKey key{ConnectionId{}, 1, 1};
+  ConsumerGroups leader(tracking);
+  leader.join(key, {"g"}, {});
+  const LinkNoticeMail earlier = leader.decide().at(0);
+  EXPECT_TRUE(leader.awaits(earlier));
+  leader.leave(key);
+  EXPECT_FALSE(leader.awaits(earlier));
+  leader.join(key, {"g"}, {});
+  EXPECT_FALSE(leader.awaits(earlier));
+  EXPECT_TRUE(leader.awaits(leader.decide().at(0)));
 }
 
 // Across a change of leader two members may read for a moment, because a notice can outlive its
