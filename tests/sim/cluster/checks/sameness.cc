@@ -28,7 +28,10 @@ std::string describe(const Delivery& delivery) {
 // A client that writes down what it sees, and connects again after an error.
 class Witness {
  public:
-  Witness(Node& node, const Queue& queue) : node_(node), queue_(queue) {}
+  Witness(Node& node, const Queue& queue, const Plan& plan)
+      : node_(node),
+        queue_(queue),
+        may_be_evicted_(plan.storage.most_cached != StorageOptions().most_cached) {}
 
   // Both sides get dice in the same state.
   std::string act(Dice& dice, int number, Witness& other);
@@ -40,13 +43,14 @@ class Witness {
   void take(const Delivery& delivery);
   std::string operate(Dice& dice, int number, Witness& other);
   std::string subscribe_and_publish(Dice& dice, int number, Witness& other);
-  std::string publish(Dice& dice, int number);
+  std::string publish(Dice& dice, int number, bool has_lowest_priority = false);
   std::string subscribe(Dice& dice, int number);
   std::string settle(Dice& dice);
   void closed(const Closed& reason);
 
   Node& node_;
   const Queue& queue_;
+  const bool may_be_evicted_;  // Even a short queue may be on disk, at other times on each node.
   std::optional<Client> client_;
   std::vector<std::uint64_t> unsettled_;
   std::vector<std::string> consumers_;
@@ -93,9 +97,10 @@ void Witness::listen(Time until) try {
   closed(reason);
 }
 
-std::string Witness::publish(Dice& dice, int number) {
+std::string Witness::publish(Dice& dice, int number, bool has_lowest_priority) {
   amqp::PropertyList properties{.delivery_mode = 2};
   if (dice.one_in(3)) properties.priority = dice.below(6);
+  if (has_lowest_priority) properties.priority = 0;
   if (dice.one_in(3)) properties.expiration = pick(dice, {"0", "1310"});
   has_expiring_ |= properties.expiration.has_value();
   const std::string headers =
@@ -152,7 +157,9 @@ std::string Witness::subscribe_and_publish(Dice& dice, int number, Witness& othe
   // A slow declare delays the expiry, which may then fall on either side of a delayed retry.
   if (number == 1 && queue_.settings.has("delayed-retry-type")) return first;
   try {
-    return fmt::format("{}, and at once {}", first, publisher.publish(dice, number));
+    // On any node, a higher priority passes the messages that are being read from disk.
+    return fmt::format("{}, and at once {}", first,
+                       publisher.publish(dice, number, may_be_evicted_));
   } catch (const Closed& reason) {
     publisher.closed(reason);
     return first;
@@ -266,10 +273,12 @@ Queue draw_queue(Dice& dice, const Plan& plan) {
 // Returns what was done and seen in each second. The order in which a client hears of a confirm and
 // of a delivery is open. The program ends early when an operation is so slow that its messages
 // may expire in another second, as happens to a declare on slow disks under load.
-Lines run_program(std::array<Node*, 2> nodes, const Queue& queue, Dice dice, Time start) {
+Lines run_program(std::array<Node*, 2> nodes, const Queue& queue, const Plan& plan, Dice dice,
+                  Time start) {
   const int operations = pick(dice, {2, 2, 40});  // Much happens in the first moments of a queue.
   Lines program;
-  std::array<Witness, 2> witnesses{Witness(*nodes[0], queue), Witness(*nodes[1], queue)};
+  std::array<Witness, 2> witnesses{Witness(*nodes[0], queue, plan),
+                                   Witness(*nodes[1], queue, plan)};
   for (int number = 1; number <= operations; ++number) {
     sleep(start + number * 1s - now());
     const std::uint64_t actor = dice.below(2);
@@ -310,9 +319,9 @@ void compare_with_one_node(World& world, Dice& dice) {
   const Time start = now() + 100ms;
   Lines expected;
   os::Thread& other = World::start_thread("single node's clients", [&] {
-    expected = run_program({&single, &single}, queue, dice, start);
+    expected = run_program({&single, &single}, queue, world.plan, dice, start);
   });
-  const Lines actual = run_program(nodes, queue, dice, start);
+  const Lines actual = run_program(nodes, queue, world.plan, dice, start);
   World::join(other);
   const auto [first, second] = std::ranges::mismatch(expected, actual);
   if (first == expected.end() || second == actual.end()) return;
