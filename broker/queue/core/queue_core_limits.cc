@@ -81,8 +81,8 @@ void QueueCore::finish_deaths() {
 }
 
 void QueueCore::die_now(MessageLane& lane, QueuePosition place, Entry& entry, DeathReason reason) {
-  static const MessageRef kOnDisk;
-  sink_.dies(lanes_.position(lane, place), entry.is_hollow() ? kOnDisk : entry.message, reason);
+  const MessageRef on_disk;
+  sink_.dies(lanes_.position(lane, place), entry.is_hollow() ? on_disk : entry.message, reason);
   if (!settings_->dead_letter_exchange) return lane.erase(place, entry);
   DeadLetter letter{lanes_.position(lane, place), reason, entry.tracked() || entry.stored(),
                     entry.facts(), entry.message};

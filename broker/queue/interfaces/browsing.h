@@ -29,7 +29,8 @@ struct MessagePlace {
 
 struct BrowseCall {
   static constexpr std::uint32_t kMost = 512;
-  // A slice ends with the message that makes it this large.
+  // A slice ends with the message that makes it this large. One that a leader has joined from
+  // several ends with the part that does so.
   static constexpr std::uint64_t kMostBytes = std::uint64_t{1} << 20;
 
   bool backward = false;
