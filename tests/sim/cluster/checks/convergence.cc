@@ -149,14 +149,15 @@ void check_convergence(World& world) {
 }
 
 // A thread that is run is taken to use 20 microseconds, so the limit is 4 % of a processor.
+// The statistics do part of their work every five seconds, so a single second may be a peak.
 void check_rest(World& world) {
-  constexpr std::uint64_t kMostSlicesPerSecond = 2000;
+  constexpr std::uint64_t kMostSlicesPerSecond = 2000, kSeconds = 5;
   std::vector<std::uint64_t> before;
   before.reserve(world.nodes.size());
   for (const Node& node : world.nodes) before.push_back(node.process()->slices());
-  sleep(1s);
+  sleep(std::chrono::seconds(kSeconds));
   for (std::size_t n = 0; n != world.nodes.size(); ++n) {
-    const std::uint64_t slices = world.nodes[n].process()->slices() - before[n];
+    const std::uint64_t slices = (world.nodes[n].process()->slices() - before[n]) / kSeconds;
     if (slices <= kMostSlicesPerSecond) continue;
     violate(10, "the threads of {} wake {} times a second while idle", world.nodes[n].name(),
             slices);
