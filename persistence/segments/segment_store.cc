@@ -46,7 +46,7 @@ class SegmentStore::State {
         SegmentOptions options)
       : durable({files, paths.segments_path(), SegmentStream::kDurable, next, random_salt(),
                  options, compaction, std::move(inventory)},
-                found.files),
+                found),
         spill({files, paths.spill_path(), SegmentStream::kSpill, SegmentNumber{1}, random_salt(),
                options, compaction, std::nullopt},
               {}),
@@ -103,15 +103,18 @@ void SegmentStore::read(const ChunkRef& ref, SegmentSink& sink, SegmentCookie co
 
 void SegmentStore::sync(SegmentSink& sink, SegmentCookie cookie,
                         std::shared_ptr<SegmentFile> moved_from) {
-  state_->durable.requests().post([&](WriterWork& work) {
-    work.syncs.push_back({&sink, cookie, std::move(moved_from)});
-  });
+  state_->durable.requests().post(
+      [&](WriterWork& work) { work.syncs.push_back({&sink, cookie, std::move(moved_from)}); });
 }
 
 void SegmentStore::compaction_ended(const std::shared_ptr<SegmentFile>& file) {
   state_->writer(file->stream()).requests().post([&](WriterWork& work) {
     work.ended.push_back(file);
   });
+}
+
+StorageResult<void> SegmentStore::unlist(std::set<StoredQueueId> queues) {
+  return state_->durable.unlist(std::move(queues));
 }
 
 void SegmentStore::shrink() {

@@ -23,6 +23,7 @@
 #include <chrono>
 #include <cstdint>
 #include <memory>
+#include <set>
 #include <vector>
 
 #include "persistence/directory/data_directory.h"
@@ -127,6 +128,11 @@ class SegmentStore {
   // Any thread. The offer of this file is done with, whatever could be moved. If the file is still
   // sparse it is offered again later.
   void compaction_ended(const std::shared_ptr<SegmentFile>& file);
+
+  // Any thread but the store's. Hides the durable chunks that these queues have handed over so far
+  // from later starts; see unlisting.h. It blocks only if there are such chunks. It tries all
+  // files, and returns the first error.
+  StorageResult<void> unlist(std::set<StoredQueueId> queues);
 
   // Any thread. For a disk that is low: removes or compacts every file of which a quarter is dead,
   // including the files that are being written.

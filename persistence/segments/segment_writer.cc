@@ -1,10 +1,12 @@
 #include "persistence/segments/segment_writer.h"
 
 #include <algorithm>
+#include <cassert>
 #include <string>
 #include <utility>
 
 #include "persistence/segments/segment_directory.h"
+#include "persistence/segments/unlisting.h"
 #include "persistence/thread_name.h"
 
 namespace coney {
@@ -17,12 +19,13 @@ constexpr std::size_t kGroupChunks = 256;
 
 }  // namespace
 
-SegmentWriter::SegmentWriter(Context context, std::vector<FilePtr> found)
+SegmentWriter::SegmentWriter(Context context, const SegmentScan& found)
     : context_(std::move(context)) {
-  for (FilePtr& file : found) {
+  for (const StoredChunk& chunk : found.chunks) queue_files_.add(chunk.queue, chunk.ref.file);
+  for (const FilePtr& file : found.files) {
     file->watch(requests_);
     table_.add(file);
-    changed_.push_back(std::move(file));
+    changed_.push_back(file);
   }
   thread_ = std::thread([this] { run(); });
 }
@@ -35,7 +38,18 @@ SegmentWriter::~SegmentWriter() {
 void SegmentWriter::write(WriteRequest request) {
   const std::size_t bytes = request.chunk->bytes().size();
   in_flight_.fetch_add(bytes, std::memory_order_relaxed);
+  if (durable()) queue_files_.expect(request.chunk->header().queue);
   requests_->post([&](WriterWork& work) { work.writes.push_back(std::move(request)); });
+}
+
+StorageResult<void> SegmentWriter::unlist(std::set<StoredQueueId> queues) {
+  if (!queue_files_.has_any(queues)) return {};
+  UnlistRequest request{std::move(queues), {}};
+  auto done = request.done.get_future();
+  [[maybe_unused]] const bool is_posted =
+      requests_->post([&](WriterWork& work) { work.unlists.push_back(std::move(request)); });
+  assert(is_posted);  // Only the destructor stops the queue.
+  return done.get();
 }
 
 void SegmentWriter::run() {
@@ -52,6 +66,7 @@ void SegmentWriter::run() {
 void SegmentWriter::handle(WriterWork work) {
   write_all(work.writes);
   answer(work.syncs);
+  for (UnlistRequest& request : work.unlists) request.done.set_value(unlist_now(request.queues));
   for (const FilePtr& file : work.ended) end_offer(file);
   changed_.insert(changed_.end(), work.changed.begin(), work.changed.end());
   retry_what_is_due();
@@ -123,6 +138,8 @@ void SegmentWriter::answer(std::span<const WriteRequest> group,
   for (std::size_t i = 0; i < group.size(); ++i) {
     const WriteRequest& one = group[i];
     in_flight_.fetch_sub(one.chunk->bytes().size(), std::memory_order_relaxed);
+    if (durable())
+      queue_files_.arrived(one.chunk->header().queue, refs ? (*refs)[i].file : nullptr);
     if (refs) {
       one.sink->chunk_written(one.cookie, std::move((*refs)[i]));
     } else {
@@ -256,6 +273,28 @@ void SegmentWriter::give_up(OpenSegment& segment, const StorageError& error) {
   changed_.push_back(segment.file());
 }
 
+// --- unlisting -----------------------------------------------------------------------------------
+
+StorageResult<void> SegmentWriter::unlist_now(const std::set<StoredQueueId>& queues) {
+  StorageResult<void> result;
+  for (const FilePtr& file : queue_files_.files_of(queues)) {
+    auto done = unlist_in(file, queues);
+    if (result) result = std::move(done);
+  }
+  return result;
+}
+
+// Only a closed file has a directory, which proves that its chunks are on the disk.
+StorageResult<void> SegmentWriter::unlist_in(const FilePtr& file,
+                                             const std::set<StoredQueueId>& queues) {
+  if (active_ && active_->file() == file) leave_active();
+  if (is_open(file) || file->given_up())
+    return StorageError{StorageErrorCode::kIo, file->path().string() + " could not be closed"};
+  auto done = unlist_queues(context_.files, *file, queues);
+  if (done) queue_files_.remove(file->number(), queues);
+  return done;
+}
+
 // --- space ---------------------------------------------------------------------------------------
 
 bool SegmentWriter::is_open(const FilePtr& file) const {
@@ -352,6 +391,7 @@ void SegmentWriter::finish_removals() {
 void SegmentWriter::forget(const FilePtr& file) {
   file->set_gone();
   table_.remove(file);
+  queue_files_.remove(file->number());
   unsynced_.forget(file->number());
   given_up_.erase(file);
   given_up_count_.store(given_up_.size(), std::memory_order_relaxed);

@@ -4,6 +4,7 @@
 
 #include <atomic>
 #include <chrono>
+#include <future>
 #include <map>
 #include <memory>
 #include <optional>
@@ -15,7 +16,9 @@
 #include "persistence/file/file.h"
 #include "persistence/inventory/inventory.h"
 #include "persistence/segments/open_segment.h"
+#include "persistence/segments/queue_files.h"
 #include "persistence/segments/segment_room.h"
+#include "persistence/segments/segment_scan.h"
 #include "persistence/segments/segment_store.h"
 #include "persistence/segments/segment_table.h"
 #include "persistence/segments/unsynced_chunks.h"
@@ -35,15 +38,22 @@ struct SyncRequest {
   std::shared_ptr<SegmentFile> moved_from;
 };
 
+struct UnlistRequest {
+  std::set<StoredQueueId> queues;
+  std::promise<StorageResult<void>> done;
+};
+
 struct WriterWork {
   std::vector<WriteRequest> writes;
   std::vector<SyncRequest> syncs;
+  std::vector<UnlistRequest> unlists;
   std::vector<std::shared_ptr<SegmentFile>> changed;  // released
   std::vector<std::shared_ptr<SegmentFile>> ended;    // offers
   bool shrinks = false;
 
   bool empty() const {
-    return writes.empty() && syncs.empty() && changed.empty() && ended.empty() && !shrinks;
+    return writes.empty() && syncs.empty() && unlists.empty() && changed.empty() && ended.empty() &&
+           !shrinks;
   }
 };
 
@@ -68,8 +78,8 @@ class SegmentWriter {
     std::optional<Inventory> inventory;  // Only the durable stream has one.
   };
 
-  // Starts the thread. `found` are the files that are there already.
-  SegmentWriter(Context context, std::vector<std::shared_ptr<SegmentFile>> found);
+  // Starts the thread. `found` has the files that are there already.
+  SegmentWriter(Context context, const SegmentScan& found);
   // Does what was posted, closes the open file and ends the thread.
   ~SegmentWriter();
 
@@ -80,6 +90,8 @@ class SegmentWriter {
   std::uint64_t bytes_in_flight() const { return in_flight_.load(std::memory_order_relaxed); }
   std::uint64_t given_up() const { return given_up_count_.load(std::memory_order_relaxed); }
   void write(WriteRequest request);
+  // See SegmentStore::unlist().
+  StorageResult<void> unlist(std::set<StoredQueueId> queues);
 
  private:
   using Clock = std::chrono::steady_clock;
@@ -113,6 +125,10 @@ class SegmentWriter {
   bool close_segment(OpenSegment& segment);
   void give_up(OpenSegment& segment, const StorageError& error);
 
+  // Unlisting.
+  StorageResult<void> unlist_now(const std::set<StoredQueueId>& queues);
+  StorageResult<void> unlist_in(const FilePtr& file, const std::set<StoredQueueId>& queues);
+
   // Space.
   bool is_open(const FilePtr& file) const;
   void shrink();
@@ -136,6 +152,7 @@ class SegmentWriter {
   std::shared_ptr<WriterRequests> requests_ = std::make_shared<WriterRequests>();
   UnsyncedChunks unsynced_;
   SegmentTable table_;
+  QueueFiles queue_files_;  // Stays empty for the spill stream.
   std::atomic<std::uint64_t> in_flight_{0};
   std::atomic<std::uint64_t> given_up_count_{0};
 

@@ -63,8 +63,8 @@ class QueueJournal {
   // damage, so they must refuse the data directory from then on.
   virtual void use_stream_formats() {}
 
-  // A replica has discarded all its messages, and may get others with their positions. Its chunks
-  // from before the node's start are hidden from later starts before the log gets this turn.
+  // A replica has discarded all its messages, and may get others with their positions. The chunks
+  // that it has written so far are hidden from later starts before the log gets this turn.
   virtual void forget_earlier_chunks(StoredQueueId queue) = 0;
 
   // ---- how far queues have delivered ----

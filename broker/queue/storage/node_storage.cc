@@ -9,6 +9,7 @@
 #include "broker/queue/storage/shard_storage.h"
 #include "persistence/inventory/inventory.h"
 #include "persistence/recovery/missing_logs.h"
+#include "persistence/segments/unlisting.h"
 
 namespace coney {
 namespace {
@@ -95,8 +96,7 @@ StorageResult<void> NodeStorage::start(const DataDirectoryPaths& directory) {
   const std::unique_ptr<Recovery> recovery = std::move(recovery_);
   assert(recovery);
   use_delivery_map(*recovery);
-  earlier_chunks_ = std::make_unique<EarlierChunks>(*options_.files, recovery->segments);
-  if (const auto unlisted = earlier_chunks_->unlist(recovery->behind_gaps); !unlisted)
+  if (const auto unlisted = unlist_chunks(*options_.files, recovery->behind_gaps); !unlisted)
     trouble(unlisted.error());
   if (auto started = start_writers(directory, *recovery); !started) return started;
   const auto forgotten =
@@ -112,8 +112,8 @@ StorageResult<void> NodeStorage::start(const DataDirectoryPaths& directory) {
   return {};
 }
 
-void NodeStorage::forget_earlier_chunks(const std::set<StoredQueueId>& queues) {
-  if (const auto unlisted = earlier_chunks_->unlist_all_of(queues); !unlisted)
+void NodeStorage::forget_earlier_chunks(std::set<StoredQueueId> queues) {
+  if (const auto unlisted = segments().unlist(std::move(queues)); !unlisted)
     trouble(unlisted.error());
 }
 

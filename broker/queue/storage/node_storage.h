@@ -20,7 +20,6 @@
 #include "persistence/log/log.h"
 #include "persistence/recovery/recovery.h"
 #include "persistence/reserve/disk_reserve.h"
-#include "persistence/segments/earlier_chunks.h"
 #include "persistence/segments/segment_store.h"
 
 namespace coney {
@@ -83,7 +82,7 @@ class NodeStorage final : private CompactionSink {
   StorageResult<DeliverySlot> delivery_slot(StoredQueueId queue);
 
   // See QueueJournal::forget_earlier_chunks(). It blocks if these queues had chunks. Any thread.
-  void forget_earlier_chunks(const std::set<StoredQueueId>& queues);
+  void forget_earlier_chunks(std::set<StoredQueueId> queues);
 
   // See QueueJournal::use_stream_formats(). The first call blocks until the version is on disk. If
   // it fails, look_after_disk() tries again. Any thread.
@@ -133,7 +132,6 @@ class NodeStorage final : private CompactionSink {
   std::chrono::steady_clock::time_point shrinks_at_{};
   std::unique_ptr<DeliveryMap> delivery_map_;
   bool uses_delivery_map_ = false;  // Its marks are not those of an earlier boot.
-  std::unique_ptr<EarlierChunks> earlier_chunks_;
   std::unique_ptr<SegmentStore> segments_;
   std::unique_ptr<Log> log_;
   std::atomic<std::uint64_t> queue_window_;

@@ -399,6 +399,9 @@ ShardStorage::Request ShardStorage::forget(SegmentCookie cookie) {
 void ShardStorage::write(const LaneId& lane, ChunkNumber number,
                          std::shared_ptr<const Chunk> chunk) {
   const auto bytes = static_cast<std::int64_t>(chunk->bytes().size());
+  // A chunk that follows the discard must stay listed.
+  if (discarded_.contains(stored_queue(chunk->header().queue)))
+    node_->forget_earlier_chunks(std::exchange(discarded_, {}));
   node_->segments().write(std::move(chunk), *this, remember(lane, number, bytes));
 }
 

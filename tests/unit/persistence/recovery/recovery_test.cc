@@ -9,9 +9,9 @@
 #include "persistence/groups/publish_sessions.h"
 #include "persistence/groups/queue_operations.h"
 #include "persistence/recovery/position_set.h"
-#include "persistence/segments/earlier_chunks.h"
 #include "persistence/segments/segment_directory.h"
 #include "persistence/segments/segment_format.h"
+#include "persistence/segments/unlisting.h"
 #include "tests/support/seed.h"
 #include "tests/unit/persistence/log/log_fixture.h"
 #include "tests/unit/persistence/segments/segment_fixture.h"
@@ -548,7 +548,7 @@ TEST_F(Recovering, AChunkBehindAGapHidesNoMessageThatGetsItsPositionLater) {
   log(batch);
   const Recovery first = recovered();
   EXPECT_EQ(recovered().behind_gaps.size(), 1U) << "Recovery itself keeps the chunk.";
-  ASSERT_TRUE(EarlierChunks(disk_, first.segments).unlist(first.behind_gaps));
+  ASSERT_TRUE(unlist_chunks(disk_, first.behind_gaps));
   OperationWriter operations;
   for (const QueuePosition position : {2, 3}) {
     operations.add(PublishOperation{.position = position, .prefix = "", .data = "new"});
@@ -569,7 +569,7 @@ TEST_F(Recovering, TheChunksOfADiscardedReplicaHideNoLaterMessageInAnyLane) {
          test_chunk(stored_lane(kQueue, 3), 0, 1)});
   store({test_chunk(kQueue, 4, 1)});
   const Recovery first = recovered();
-  ASSERT_TRUE(EarlierChunks(disk_, first.segments).unlist_all_of({kQueue}));
+  for (const auto& file : first.segments.files) ASSERT_TRUE(unlist_queues(disk_, *file, {kQueue}));
   LogBatch batch = replica_with_two_messages();
   log(batch);
   const Recovery recovery = recovered();

@@ -88,6 +88,33 @@ TEST_F(SegmentStoreTest, AChunkThatIsLargerThanAFileGetsAFile) {
   EXPECT_EQ(messages_of(**chunk), messages_of(*large));
 }
 
+TEST_F(SegmentStoreTest, UnlistsWhatAQueueHasHandedOverBeforeAndSinceTheStart) {
+  constexpr StoredQueueId kOther{8};
+  written(test_chunk(kQueue, 0));
+  written(test_chunk(kOther, 0));
+  ASSERT_TRUE(fixture.open());
+  written(test_chunk(stored_lane(kQueue, 3), 10));
+  const ChunkRef beside = written(test_chunk(kOther, 10));
+  fixture.store().write(test_chunk(kQueue, 20), fixture.sink, SegmentCookie{1000});
+  ASSERT_TRUE(fixture.store().unlist({kQueue}));
+  EXPECT_TRUE(fixture.read(beside));
+  written(test_chunk(kQueue, 30));
+
+  ASSERT_TRUE(fixture.open());
+  std::vector<std::pair<StoredQueueId, QueuePosition>> found;
+  for (const StoredChunk& chunk : fixture.scan().chunks)
+    found.emplace_back(chunk.queue, chunk.positions.first);
+  EXPECT_EQ(found, (decltype(found){{kOther, 0}, {kOther, 10}, {kQueue, 30}}));
+  EXPECT_TRUE(fixture.scan().report.errors.empty());
+  EXPECT_TRUE(fixture.scan().report.incomplete_files.empty());
+}
+
+TEST_F(SegmentStoreTest, UnlistingAQueueWithoutChunksLeavesTheFileOpen) {
+  const ChunkRef first = written(test_chunk(kQueue, 0));
+  ASSERT_TRUE(fixture.store().unlist({StoredQueueId{8}}));
+  EXPECT_EQ(written(test_chunk(kQueue, 10)).file, first.file);
+}
+
 TEST_F(SegmentStoreTest, AFileWithNothingAliveIsRemoved) {
   for (const SegmentStream stream : {SegmentStream::kDurable, SegmentStream::kSpill}) {
     const char* name = stream == SegmentStream::kDurable ? "segments" : "spill";

@@ -1,0 +1,56 @@
+#include "persistence/segments/unlisting.h"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "persistence/segments/segment_directory.h"
+
+namespace coney {
+namespace {
+
+StorageResult<void> unlist_in_file(FileSystem& files, const SegmentFile& segment,
+                                   const auto& is_unwanted) {
+  const auto opened = files.open(segment.path(), OpenMode::kReadWrite);
+  if (!opened) return opened.error();
+  File& file = **opened;
+  auto contents = read_segment(file, segment.number(), false);
+  if (!contents) return contents.error();
+  if (contents->unreadable)
+    return StorageError{StorageErrorCode::kIo, segment.path().string() + " is partly unreadable"};
+  std::erase_if(contents->chunks,
+                [&](const DirectoryEntry& entry) { return is_unwanted(segment.number(), entry); });
+  const std::string directory = encode_directory(segment.number(), contents->end, contents->chunks);
+  if (auto written = file.write_at(contents->end, directory); !written) return written;
+  if (auto cut = file.truncate(contents->end + directory.size()); !cut) return cut;
+  return file.sync();
+}
+
+}  // namespace
+
+StorageResult<void> unlist_chunks(FileSystem& files, std::span<const ChunkRef> chunks) {
+  std::map<SegmentNumber, const SegmentFile*> segments;
+  std::set<std::pair<SegmentNumber, std::uint32_t>> unwanted;
+  for (const ChunkRef& chunk : chunks) {
+    segments.try_emplace(chunk.file->number(), chunk.file.get());
+    unwanted.emplace(chunk.file->number(), chunk.offset);
+  }
+  const auto is_unwanted = [&unwanted](SegmentNumber number, const DirectoryEntry& entry) {
+    return unwanted.contains({number, entry.offset});
+  };
+  StorageResult<void> result;
+  for (const auto& [number, segment] : segments) {
+    auto done = unlist_in_file(files, *segment, is_unwanted);
+    if (result) result = std::move(done);
+  }
+  return result;
+}
+
+StorageResult<void> unlist_queues(FileSystem& files, const SegmentFile& segment,
+                                  const std::set<StoredQueueId>& queues) {
+  return unlist_in_file(files, segment, [&queues](SegmentNumber, const DirectoryEntry& entry) {
+    return queues.contains(stored_queue(entry.queue));
+  });
+}
+
+}  // namespace coney
