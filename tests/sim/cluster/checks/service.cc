@@ -33,6 +33,21 @@ void await_all_nodes(World& world) {
   }
 }
 
+// A replica counts towards a majority only when its copy is complete, which takes long on a narrow
+// link. The manual asks an operator to wait for that too.
+void await_copies(const World& world) {
+  const auto is_unfinished = [](const boost::json::value& replica) {
+    const std::string_view state = replica.at("state").as_string();
+    return replica.at("wanted").as_bool() && (state == "copying" || state == "behind");
+  };
+  const auto has_its_copies = [&](const Node& node) {
+    const HttpAnswer replicas = node.get("/api/coney/nodes/" + node.name() + "/replicas");
+    return replicas && std::ranges::none_of(replicas.body.as_array(), is_unfinished);
+  };
+  if (!becomes_true(90s, [&] { return std::ranges::all_of(world.nodes, has_its_copies); }, 1s))
+    violate(9, "a node that has lost data does not get its replicas back");
+}
+
 }  // namespace
 
 void check_service(World& world, Dice& dice) {
@@ -50,6 +65,7 @@ void check_service(World& world, Dice& dice) {
   probe_mqtt(world);
   while (world.awaited_checks.holders() != 0) sleep(100ms);
   if (world.nodes.size() < 3 || world.disturbances == 0 || dice.one_in(3)) return;
+  if (world.has_lost_data()) await_copies(world);
   check_outage(world, dice);
   await_all_nodes(world);
   sleep(10s);
