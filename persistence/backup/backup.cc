@@ -69,10 +69,11 @@ class Backup {
   // Takes the newest segment, which is the only one that the broker may still be writing.
   StorageResult<void> copy_segment(decltype(copy_bytes)& copy) {
     const auto segment = segments_.extract(std::prev(segments_.end()));
-    const auto size = segment.mapped()->size();
+    const auto size = segment.mapped().file->size();
     if (!size) return size.error();
     const std::string name = "segments/" + segment.key();
-    return note(name, *size, copy(*segment.mapped(), *size, target_.path() / name));
+    const auto done = note(name, *size, copy(*segment.mapped().file, *size, target_.path() / name));
+    return done ? check_chunks_were_kept(segment.mapped()) : done;
   }
 
   StorageResult<void> copy_small_files() {

@@ -4,7 +4,8 @@
 //
 // - The log is copied up to a synced position. The broker keeps the log's files meanwhile.
 // - The segments are opened before and after that position is taken, so they have everything that
-//   the log relies on. They are only appended to, and an open file outlives its removal.
+//   the log relies on. An open file outlives its removal. It is only appended to, unless chunks are
+//   unlisted, which fails the backup.
 // - The definitions are copied after both, so they know every queue that has messages. So is
 //   `format`, whose version rises before anything is written that needs it.
 // - The delivery marks are left out, because any message may be delivered after the backup.

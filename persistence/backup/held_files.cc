@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "persistence/segments/segment_directory.h"
+#include "persistence/segments/unlisting.h"
 
 namespace coney {
 
@@ -13,12 +14,15 @@ StorageResult<void> open_segments(const DataDirectoryPaths& data, OpenSegments& 
     if (!names) return names.error();
     is_complete = true;
     for (const std::string& name : *names) {
-      if (!parse_segment_name(name) || segments.contains(name)) continue;
+      const std::optional<SegmentNumber> number = parse_segment_name(name);
+      if (!number || segments.contains(name)) continue;
       is_complete = false;
       auto file = real_file_system().open(data.segments_path() / name, OpenMode::kRead);
       std::error_code error;
       if (file) {
-        segments[name] = std::move(*file);
+        const auto unlisted = unlisted_bytes(**file, *number);
+        if (!unlisted) return unlisted.error();
+        segments[name] = {std::move(*file), *number, *unlisted};
       } else if (std::filesystem::exists(data.segments_path() / name, error) || error) {
         return file.error();
       }
@@ -37,6 +41,14 @@ StorageResult<void> check_log_was_kept(const DataDirectoryPaths& data,
                         "the broker has reused a log file during the backup; try again"};
   }
   return {};
+}
+
+StorageResult<void> check_chunks_were_kept(const HeldSegment& segment) {
+  const auto unlisted = unlisted_bytes(*segment.file, segment.number);
+  if (!unlisted) return unlisted.error();
+  if (*unlisted == segment.unlisted) return {};
+  return StorageError{StorageErrorCode::kIo,
+                      "a replica has discarded its messages during the backup; try again"};
 }
 
 // The first bytes of a file.
@@ -70,11 +82,12 @@ StorageResult<std::unique_ptr<HeldFiles>> HeldFiles::hold(const DataDirectoryPat
                                                           const OpenSegments& segments,
                                                           LogPosition end) {
   auto held = std::make_unique<HeldFiles>();
-  for (const auto& [name, file] : segments) held->files_[data.segments_path() / name] = {file};
+  for (const auto& [name, segment] : segments)
+    held->files_[data.segments_path() / name] = {segment.file};
   // The broker may still append to the newest segment. All before its last whole chunk is final.
   if (!segments.empty()) {
-    const auto& [name, file] = *segments.rbegin();
-    const auto contents = read_segment(*file, *parse_segment_name(name), false);
+    const auto& [name, segment] = *segments.rbegin();
+    const auto contents = read_segment(*segment.file, segment.number, false);
     if (!contents) return contents.error();
     if (!contents->closed && !contents->unreadable)
       held->files_[data.segments_path() / name].most_bytes = contents->end;

@@ -7,10 +7,16 @@
 #include "persistence/data_directory_paths.h"
 #include "persistence/file/file.h"
 #include "persistence/log/log_format.h"
+#include "persistence/segments/chunk.h"
 
 namespace coney {
 
-using OpenSegments = std::map<std::string, std::shared_ptr<File>>;  // By name.
+struct HeldSegment {
+  std::shared_ptr<File> file;
+  SegmentNumber number{};
+  std::uint64_t unlisted = 0;  // The result of unlisted_bytes() when it was opened.
+};
+using OpenSegments = std::map<std::string, HeldSegment>;  // By name.
 
 // Adds the segment files that are not open yet.
 StorageResult<void> open_segments(const DataDirectoryPaths& data, OpenSegments& segments);
@@ -18,6 +24,8 @@ StorageResult<void> open_segments(const DataDirectoryPaths& data, OpenSegments& 
 // overwritten.
 StorageResult<void> check_log_was_kept(const DataDirectoryPaths& data,
                                        const std::vector<std::string>& names);
+// Fails if the broker has unlisted chunks of the file, on which the log may still have relied.
+StorageResult<void> check_chunks_were_kept(const HeldSegment& segment);
 
 class HeldFiles final : public FileSystem {
  public:

@@ -28,6 +28,9 @@ StorageResult<void> LiveExport::select(ExportOrder order) {
   for (const auto& view : cuts_) {
     if (auto done = queues_->read(*view, view == cuts_.back()); !done) return done;
   }
+  for (const auto& [name, segment] : segments_) {
+    if (auto kept = check_chunks_were_kept(segment); !kept) return kept;
+  }
   return check_log_was_kept(data_, first_log_files_);
 }
 

@@ -16,7 +16,6 @@ using encoding::store;
 constexpr std::uint32_t kHeaderMagic = 0x4d474553;   // "SEGM"
 constexpr std::uint32_t kTrailerMagic = 0x44474553;  // "SEGD"
 constexpr std::size_t kCrcStart = 8;                 // checksums of heads cover what follows them
-constexpr std::size_t kEntryBytes = 40;
 constexpr std::string_view kExtension = ".seg";
 constexpr std::size_t kDigits = 16;
 
@@ -89,13 +88,13 @@ DirectoryEntry DirectoryEntry::of(const ChunkHeader& header, std::uint64_t offse
 
 std::string encode_directory(SegmentNumber number, std::uint64_t end,
                              const SegmentDirectory& directory) {
-  std::string bytes(directory.size() * kEntryBytes + DirectoryTrailer::kBytes, '\0');
+  std::string bytes(directory.size() * DirectoryEntry::kBytes + DirectoryTrailer::kBytes, '\0');
   char* at = bytes.data();
   for (const DirectoryEntry& entry : directory) {
     encode_entry(at, entry);
-    at += kEntryBytes;
+    at += DirectoryEntry::kBytes;
   }
-  const std::string_view entries(bytes.data(), directory.size() * kEntryBytes);
+  const std::string_view entries(bytes.data(), directory.size() * DirectoryEntry::kBytes);
   store(at + 8, crc32c(entries));
   store(at + 12, static_cast<std::uint32_t>(directory.size()));
   store(at + 16, static_cast<std::uint64_t>(number));
@@ -105,7 +104,7 @@ std::string encode_directory(SegmentNumber number, std::uint64_t end,
 }
 
 std::uint64_t DirectoryTrailer::directory_bytes() const {
-  return std::uint64_t{count} * kEntryBytes;
+  return std::uint64_t{count} * DirectoryEntry::kBytes;
 }
 
 std::optional<DirectoryTrailer> DirectoryTrailer::decode(std::string_view bytes) {
@@ -127,7 +126,7 @@ std::optional<SegmentDirectory> decode_directory(const DirectoryTrailer& trailer
   SegmentDirectory directory;
   directory.reserve(trailer.count);
   std::uint64_t start = SegmentHeader::kBytes;
-  for (std::size_t at = 0; at < bytes.size(); at += kEntryBytes) {
+  for (std::size_t at = 0; at < bytes.size(); at += DirectoryEntry::kBytes) {
     const DirectoryEntry entry = decode_entry(bytes.data() + at);
     if (!plausible(entry, start, trailer.end)) return std::nullopt;
     start = std::uint64_t{entry.offset} + entry.length;

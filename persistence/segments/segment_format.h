@@ -31,6 +31,8 @@ struct SegmentHeader {
 };
 
 struct DirectoryEntry {
+  static constexpr std::size_t kBytes = 40;
+
   StoredQueueId queue{};
   PositionRange positions;
   std::uint32_t count = 0;

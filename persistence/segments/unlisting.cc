@@ -9,6 +9,7 @@
 namespace coney {
 namespace {
 
+// A closed file keeps its length, so that one write replaces its directory.
 StorageResult<void> unlist_in_file(FileSystem& files, const SegmentFile& segment,
                                    const auto& is_unwanted) {
   const auto opened = files.open(segment.path(), OpenMode::kReadWrite);
@@ -18,15 +19,27 @@ StorageResult<void> unlist_in_file(FileSystem& files, const SegmentFile& segment
   if (!contents) return contents.error();
   if (contents->unreadable)
     return StorageError{StorageErrorCode::kIo, segment.path().string() + " is partly unreadable"};
-  std::erase_if(contents->chunks,
-                [&](const DirectoryEntry& entry) { return is_unwanted(segment.number(), entry); });
-  const std::string directory = encode_directory(segment.number(), contents->end, contents->chunks);
-  if (auto written = file.write_at(contents->end, directory); !written) return written;
-  if (auto cut = file.truncate(contents->end + directory.size()); !cut) return cut;
+  const std::size_t unlisted = std::erase_if(contents->chunks, [&](const DirectoryEntry& entry) {
+    return is_unwanted(segment.number(), entry);
+  });
+  const std::uint64_t at =
+      contents->end + (contents->closed ? unlisted * DirectoryEntry::kBytes : 0);
+  const std::string directory = encode_directory(segment.number(), at, contents->chunks);
+  if (auto written = file.write_at(at, directory); !written) return written;
+  if (auto cut = file.truncate(at + directory.size()); !cut) return cut;
   return file.sync();
 }
 
 }  // namespace
+
+StorageResult<std::uint64_t> unlisted_bytes(File& file, SegmentNumber number) {
+  const auto contents = read_segment(file, number, false);
+  if (!contents) return contents.error();
+  if (!contents->closed) return std::uint64_t{0};
+  std::uint64_t bytes = contents->end - SegmentHeader::kBytes;
+  for (const DirectoryEntry& entry : contents->chunks) bytes -= entry.length;
+  return bytes;
+}
 
 StorageResult<void> unlist_chunks(FileSystem& files, std::span<const ChunkRef> chunks) {
   std::map<SegmentNumber, const SegmentFile*> segments;

@@ -17,5 +17,7 @@ StorageResult<void> unlist_chunks(FileSystem& files, std::span<const ChunkRef> c
 // Unlists the chunks of all lanes of these queues. REQUIRES: the file's chunks are synced.
 StorageResult<void> unlist_queues(FileSystem& files, const SegmentFile& segment,
                                   const std::set<StoredQueueId>& queues);
+// It grows with each unlisting, which a reader of the file can therefore notice.
+StorageResult<std::uint64_t> unlisted_bytes(File& file, SegmentNumber number);
 
 }  // namespace coney

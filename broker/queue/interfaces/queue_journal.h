@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <set>
 
 #include "broker/base/ids.h"
 #include "broker/config/config.h"
@@ -66,6 +67,8 @@ class QueueJournal {
   // A replica has discarded all its messages, and may get others with their positions. The chunks
   // that it has written so far are hidden from later starts before the log gets this turn.
   virtual void forget_earlier_chunks(StoredQueueId queue) = 0;
+  // That has failed, and is tried again. Meanwhile the replica must take no messages.
+  bool has_stale_chunks(StoredQueueId queue) const { return with_stale_chunks_.contains(queue); }
 
   // ---- how far queues have delivered ----
   virtual StorageResult<DeliverySlot> delivery_slot(StoredQueueId queue) = 0;
@@ -147,6 +150,7 @@ class QueueJournal {
   DeliveryMarks marks_;
   std::uint64_t queue_window_ = UINT64_MAX;
   bool retry_chunks_ = false;
+  std::set<StoredQueueId> with_stale_chunks_;
 };
 
 }  // namespace coney

@@ -300,7 +300,7 @@ void Replica::begin_anew_if_lost(Milliseconds now) {
   const bool was_only_here = place_.is_only_here(place_.nodes) && place_.nodes.front() != self();
   if (!was_only_here || !raft_->members().empty() || raft_->leader_heard_at(now) != 0) return;
   if (now < begun_at_ + kAwaitOthers || knows_other_copy_ || copy_receiver_.is_active() ||
-      log_.unanswered() != 0)
+      log_.unanswered() != 0 || !takes_messages())
     return;
   log::warning(log::Category::kQueue,
                "queue '{}' in vhost '{}' had its only replica on a disk that was lost, and starts "
@@ -318,7 +318,7 @@ bool Replica::lacks_leader() const {
 }
 
 std::optional<ReplicaReport> Replica::report() const {
-  if (log_.unanswered() != 0 || log_.has_failed() || has_stopped()) return std::nullopt;
+  if (log_.unanswered() != 0 || log_.has_failed() || !takes_messages()) return std::nullopt;
   std::optional<ReplicaReport> own = raft_->report();
   if (own && has_partial_copy_) own->state = std::max(own->state, ReplicaReport::State::kPartial);
   return own;
@@ -367,7 +367,7 @@ void Replica::spare_disk(bool is_on) {
 }
 
 bool Replica::receive(RaftMessage message) {
-  if (has_stopped() || intake_.stays_behind(message, *raft_)) return true;
+  if (!takes_messages() || intake_.stays_behind(message, *raft_)) return true;
   // The sender may have been unreachable when it was removed from the group.
   const auto is_sender = [&message](const Member& member) { return member.id == message.from; };
   const bool is_member = std::ranges::any_of(raft_->members(), is_sender);
@@ -430,7 +430,7 @@ void Replica::alarms_changed() {
 }
 
 void Replica::receive(NodeNumber from, const CopyPart& part) {
-  if (has_stopped() || !copy_receiver_.expects(part)) return;
+  if (!takes_messages() || !copy_receiver_.expects(part)) return;
   if (intake_.declines_part(from, part)) return copy_receiver_.decline();
   has_partial_copy_ = !part.is_last;
   copy_receiver_.store(part);

@@ -177,6 +177,7 @@ class Replica final : public ProxiedGroup, public DiskTenant {
   void arm_timer();
   void resume_copies();
   bool may_end_repairs() const;
+  bool takes_messages() const { return !has_stopped() && !journal_.has_stale_chunks(stored_id_); }
   std::set<NodeNumber> other_nodes() const;
 
   Queue& queue_;

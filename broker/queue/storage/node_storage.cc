@@ -112,9 +112,13 @@ StorageResult<void> NodeStorage::start(const DataDirectoryPaths& directory) {
   return {};
 }
 
-void NodeStorage::forget_earlier_chunks(std::set<StoredQueueId> queues) {
-  if (const auto unlisted = segments().unlist(std::move(queues)); !unlisted)
-    trouble(unlisted.error());
+bool NodeStorage::forget_earlier_chunks(std::set<StoredQueueId> queues) {
+  const auto unlisted = segments().unlist(std::move(queues));
+  if (!unlisted) {
+    log::error(kCategory, "a replica waits, because its discarded messages cannot be removed: {}",
+               unlisted.error().message);
+  }
+  return unlisted.has_value();
 }
 
 // After a power loss any message may have been delivered. A queue with other replicas knows better,

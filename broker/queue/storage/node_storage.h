@@ -82,7 +82,8 @@ class NodeStorage final : private CompactionSink {
   StorageResult<DeliverySlot> delivery_slot(StoredQueueId queue);
 
   // See QueueJournal::forget_earlier_chunks(). It blocks if these queues had chunks. Any thread.
-  void forget_earlier_chunks(std::set<StoredQueueId> queues);
+  // Logs an error, and then returns false.
+  bool forget_earlier_chunks(std::set<StoredQueueId> queues);
 
   // See QueueJournal::use_stream_formats(). The first call blocks until the version is on disk. If
   // it fails, look_after_disk() tries again. Any thread.

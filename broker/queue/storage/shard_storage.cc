@@ -12,7 +12,8 @@ namespace coney {
 namespace {
 
 constexpr SegmentCookie kRetirementCookie = 0;
-constexpr std::uint64_t kTicksPerPageAge = 20;  // 5 s
+constexpr std::uint64_t kTicksPerPageAge = 20;   // 5 s
+constexpr std::uint64_t kTicksPerUnlisting = 8;  // 2 s
 
 }  // namespace
 
@@ -154,8 +155,13 @@ void ShardStorage::submit() {
   if (claimed_bytes_ != 0) node_->end_claim(std::exchange(claimed_bytes_, 0));
 }
 
+void ShardStorage::unlist_discarded() {
+  if (!node_->forget_earlier_chunks(discarded_)) with_stale_chunks_.merge(discarded_);
+  discarded_.clear();
+}
+
 void ShardStorage::submit_batch() {
-  if (!discarded_.empty()) node_->forget_earlier_chunks(std::exchange(discarded_, {}));
+  if (!discarded_.empty()) unlist_discarded();
   // Even an empty part of a transaction has to reach the log before the transaction's end.
   if (batch_.empty() && batch_.transactions().empty() && for_sync_.empty() && for_write_.empty())
     return;
@@ -289,6 +295,10 @@ void ShardStorage::tick() {
   }
   ++ticks_;
   cache_.tick();
+  if (ticks_ % kTicksPerUnlisting == 0) {
+    std::erase_if(with_stale_chunks_,
+                  [this](StoredQueueId queue) { return node_->forget_earlier_chunks({queue}); });
+  }
   if (ticks_ % kTicksPerPageAge == 0) stream_pages_.age();
   start_retirement();
   for (Leaving& leaving : leaving_) go_on(leaving);
@@ -400,8 +410,12 @@ void ShardStorage::write(const LaneId& lane, ChunkNumber number,
                          std::shared_ptr<const Chunk> chunk) {
   const auto bytes = static_cast<std::int64_t>(chunk->bytes().size());
   // A chunk that follows the discard must stay listed.
-  if (discarded_.contains(stored_queue(chunk->header().queue)))
-    node_->forget_earlier_chunks(std::exchange(discarded_, {}));
+  const StoredQueueId queue = stored_queue(chunk->header().queue);
+  if (discarded_.contains(queue)) unlist_discarded();
+  if (has_stale_chunks(queue)) {
+    return chunk_written(remember(lane, number, bytes),
+                         StorageError{StorageErrorCode::kIo, "discarded messages are in the way"});
+  }
   node_->segments().write(std::move(chunk), *this, remember(lane, number, bytes));
 }
 

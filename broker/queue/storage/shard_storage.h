@@ -155,6 +155,7 @@ class ShardStorage final : public QueueJournal, public LogSink, public SegmentSi
   void segments_synced(SegmentCookie cookie, StorageResult<void> result) override;
 
   bool claim_room(std::uint64_t bytes) override;
+  void unlist_discarded();
   void submit_batch();
   void write_marks();
   void start_reads();

@@ -6,6 +6,7 @@
 #include "persistence/backup/file_copy.h"
 #include "persistence/backup/live_export.h"
 #include "persistence/backup/queue_import.h"
+#include "persistence/segments/unlisting.h"
 #include "tests/fuzz/export_parts_entry.h"
 #include "tests/unit/persistence/fuzz_seeds.h"
 #include "tests/unit/persistence/log/log_fixture.h"
@@ -154,6 +155,19 @@ TEST_F(Exporting, FailsIfTheLogWasNotKept) {
   cut();
   fs::remove_all(source_.wal_path());
   EXPECT_FALSE(export_->select({{{kQueue}}}));
+}
+
+TEST_F(Exporting, FailsIfChunksWereUnlistedMeanwhile) {
+  cut();
+  const SegmentFile second(SegmentStream::kDurable, SegmentNumber{2},
+                           source_.segments_path() / segment_name(SegmentNumber{2}));
+  const auto size = fs::file_size(second.path());
+  ASSERT_TRUE(unlist_queues(real_file_system(), second, {kQueue}));
+  EXPECT_EQ(fs::file_size(second.path()), size) << "a backup may be copying the file";
+  EXPECT_THAT(export_->select({{{kQueue}}}).error().message, HasSubstr("discarded"));
+  export_.reset();
+  cut();
+  EXPECT_TRUE(export_->select({{{kQueue}}})) << "an earlier unlisting does not matter";
 }
 
 TEST(ExportParts, FuzzSeeds) {
