@@ -9,11 +9,16 @@
 namespace coney {
 namespace {
 
+bool is_missing(FileSystem& files, const std::filesystem::path& path) {
+  const auto names = files.list(path.parent_path());
+  return names && std::ranges::count(*names, path.filename().string()) == 0;
+}
+
 // A closed file keeps its length, so that one write replaces its directory.
 StorageResult<void> unlist_in_file(FileSystem& files, const SegmentFile& segment,
                                    const auto& is_unwanted) {
   const auto opened = files.open(segment.path(), OpenMode::kReadWrite);
-  if (!opened) return opened.error();
+  if (!opened) return is_missing(files, segment.path()) ? StorageResult<void>() : opened.error();
   File& file = **opened;
   auto contents = read_segment(file, segment.number(), false);
   if (!contents) return contents.error();

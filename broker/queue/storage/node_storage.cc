@@ -96,8 +96,11 @@ StorageResult<void> NodeStorage::start(const DataDirectoryPaths& directory) {
   const std::unique_ptr<Recovery> recovery = std::move(recovery_);
   assert(recovery);
   use_delivery_map(*recovery);
-  if (const auto unlisted = unlist_chunks(*options_.files, recovery->behind_gaps); !unlisted)
+  if (const auto unlisted = unlist_chunks(*options_.files, recovery->behind_gaps); !unlisted) {
+    // A node has to start on a full disk, where a file may have got no directory.
+    if (unlisted.error().code != StorageErrorCode::kNoSpace) return unlisted;
     trouble(unlisted.error());
+  }
   if (auto started = start_writers(directory, *recovery); !started) return started;
   const auto forgotten =
       forget_missing_logs(*options_.files, directory, recovery->log.incomplete_files);

@@ -109,6 +109,13 @@ TEST_F(SegmentStoreTest, UnlistsWhatAQueueHasHandedOverBeforeAndSinceTheStart) {
   EXPECT_TRUE(fixture.scan().report.incomplete_files.empty());
 }
 
+TEST_F(SegmentStoreTest, AFileThatHasVanishedNeedsNoUnlisting) {
+  const ChunkRef ref = written(test_chunk(kQueue, 0));
+  ASSERT_TRUE(fixture.open());
+  ASSERT_TRUE(fs::remove(ref.file->path()));
+  EXPECT_TRUE(fixture.store().unlist({kQueue}));
+}
+
 TEST_F(SegmentStoreTest, UnlistingAQueueWithoutChunksLeavesTheFileOpen) {
   const ChunkRef first = written(test_chunk(kQueue, 0));
   ASSERT_TRUE(fixture.store().unlist({StoredQueueId{8}}));
