@@ -9,6 +9,19 @@
 #include "broker/topology/exchange_queues.h"
 
 namespace coney {
+namespace {
+
+// Returns how many messages of the run stand in front of the last one that a client has had before.
+std::uint64_t overtaken_within(QueueCore& core, QueuePosition first, std::uint64_t count) {
+  MessageLane* const lane = core.lanes().find(level_of(first));
+  while (lane && count > 1) {
+    const MessageLane::Entry* entry = lane->find(place_of(first) + --count);
+    if (entry && entry->redelivered()) return count;
+  }
+  return 0;
+}
+
+}  // namespace
 
 constexpr std::uint64_t kBetweenTries = 20;  // Milliseconds.
 
@@ -109,10 +122,13 @@ void MessageQueue::settle(QueuePosition first, std::uint64_t count, Settlement s
     case Settlement::kGiveBack:
       requeue(first, count, Return::kGivenBack, more);
       break;
-    case Settlement::kReturnUnseen:
-      core_.requeue(first, count,
-                    core_.is_overtaken(first, count) ? Return::kOvertaken : Return::kUnseen, more);
+    case Settlement::kReturnUnseen: {
+      const Return how = core_.is_overtaken(first, count) ? Return::kOvertaken : Return::kUnseen;
+      const std::uint64_t overtaken = overtaken_within(core_, first, count);
+      if (overtaken != 0) core_.requeue(first, overtaken, Return::kOvertaken, true);
+      core_.requeue(first + overtaken, count - overtaken, how, more);
       break;
+    }
   }
   changed();
 }

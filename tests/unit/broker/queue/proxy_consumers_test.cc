@@ -282,6 +282,24 @@ TEST_F(ProxyConsumersTest, AnUnseenMessageIsFlaggedOnlyWhenItComesAfterALaterOne
   EXPECT_EQ(delivered(2), (std::vector<std::string>{"b", "a again", "c"}));
 }
 
+TEST_F(ProxyConsumersTest, AnUnseenMessageIsFlaggedWhenItReturnsTogetherWithALaterSeenOne) {
+  consume(3);
+  consume(2);
+  for (const char* body : {"a", "b"}) publish(1, body);
+  run();
+  ask(2, CancelCall{{kClient, 1, 1}});
+  node(2).queue->settle(node(2).host.delivered.at(0).position, 1, Settlement::kRequeue, false);
+  run();
+  publish(1, "c");
+  run();
+  ASSERT_EQ(delivered(3), (std::vector<std::string>{"a", "b again", "c"}));
+  ask(3, CancelCall{{kClient, 1, 1}});
+  node(3).queue->settle(node(3).host.delivered.at(0).position, 3, Settlement::kReturnUnseen, false);
+  run();
+  consume(1);
+  EXPECT_EQ(delivered(1), (std::vector<std::string>{"a again", "b again", "c"}));
+}
+
 TEST_F(ProxyConsumersTest, UnseenMessagesKeepTheirOrderHoweverTheyReturn) {
   for (const char* body : {"a", "b", "c", "d"}) publish(1, body);
   consume(3);
