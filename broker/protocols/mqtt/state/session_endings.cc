@@ -32,6 +32,8 @@ struct SessionEndings::Ending {
   std::string client_id;
   KeyVersion version;  // Of the record that this ending has begun with.
   SessionRecord record;
+  // The record is from this node's index, which may lack later records with the same version.
+  bool is_from_index = false;
   bool is_over = false;  // The session has expired.
 };
 
@@ -110,7 +112,8 @@ void SessionEndings::do_duty(const std::string& client_id) {
     if (queue->id.valid()) shard_.routes().tell(queue->id, CountCall{});  // That counts as a use.
   }
   if (!is_due || ending_.contains(client_id) || table_.claiming.contains(client_id)) return;
-  begin(client_id, table_.entry_of(client_id)->version, std::move(record));
+  begin_ending(std::make_shared<Ending>(
+      Ending{client_id, table_.entry_of(client_id)->version, std::move(record), true}));
 }
 
 // ---- the steps of an ending ----
@@ -128,6 +131,8 @@ void SessionEndings::begin_ending(const EndingPtr& ending) {
     if (!is_current) return table_.after(kSecond, again);
     const bool is_back = ending->record.is_connected && !is_orphan(ending->record, ending->version);
     if (is_back || !still_wins(*ending)) return end_ending(ending);
+    if (ending->is_from_index)
+      ending->record = table_.find(ending->client_id).value_or(ending->record);
     if (wills_.has_to_wait(ending->record)) return table_.after(kSecond, again);
     ending->is_over = seconds_since_end(ending->client_id) >= ending->record.lifetime();
     publish_due_will(ending);
