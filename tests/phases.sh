@@ -341,6 +341,7 @@ phase_simulator-long() {
   build/gate/bin/coney-sim cluster --from 90657 --seeds 1 --mixed  # A watch hid that it lacked an event.
   build/gate/bin/coney-sim cluster --from 92765 --seeds 1 --mixed  # A discarded chunk hid copied messages.
   build/gate/bin/coney-sim cluster --from 94716 --seeds 1 --mixed  # An overtaken message had no flag.
+  build/gate/bin/coney-sim cluster --from 95985 --seeds 1 --mixed  # A session ended with an old record.
   build/gate/bin/coney-sim cluster --from 308606597 --seeds 1 --delivery  # A chunk lacked an announcement.
 }
 
