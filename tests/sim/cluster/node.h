@@ -122,6 +122,8 @@ class Node {
   bool has_lost_power = false;
   bool has_damaged_files = false;
   Condition stalled;  // Its process or its disk stands still, so it cannot answer in time.
+  const Condition* disturbed =
+      nullptr;  // That of its cluster. Null for a node outside the cluster.
 
  private:
   int main();

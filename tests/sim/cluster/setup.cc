@@ -53,6 +53,7 @@ void mix_secrets(World& world, Dice dice, const std::string& text) {
 void add_node(World& world, Dice& dice, const std::string& text, bool has_skew) {
   const std::string host = fmt::format("node{}", world.nodes.size() + 1);
   Node& node = world.nodes.emplace_back(host, text, world.plan.storage);
+  node.disturbed = &world.disturbed;
   // Many shards take long to simulate, so only every fourth seed has them.
   node.shards =
       world.plan.setup_seed % 4 == 3 ? pick(dice, {4U, 4U, 7U, 16U}) : pick(dice, {1U, 2U, 2U, 3U});

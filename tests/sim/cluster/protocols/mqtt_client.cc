@@ -68,6 +68,12 @@ void MqttClient::unsubscribe(std::string_view filter) {
 }
 
 // Nothing may follow a DISCONNECT, so the packets that still come get no answer.
+// An alarm blocks a publisher, and MQTT has no packet that says so.
+Time MqttClient::excused_until() const {
+  const bool has_published = state_.last_id != 0 && node().disturbed != nullptr;
+  return std::max(Connection::excused_until(), has_published ? node().disturbed->last_held() : 0s);
+}
+
 void MqttClient::close(std::uint8_t reason) try {
   protocol_.disconnect(reason);
   has_disconnected_ = true;

@@ -51,6 +51,7 @@ class MqttClient final : public Connection {
   std::string& output() override { return protocol_.output(); }
   void add_input(std::string_view bytes) override { protocol_.receive(bytes); }
   bool take_frame() override;
+  Time excused_until() const override;
 
   mqtt::Packet await_answer(std::string_view request, mqtt::Type type);
   std::uint16_t free_id();
