@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "broker/model/arguments/queue_traits.h"
+#include "broker/queue/core/message_sorter.h"
 #include "broker/queue/local/queue_browser.h"
 #include "broker/queue/local/queue_measurement.h"
 #include "broker/queue/local/queue_tap.h"
@@ -12,13 +13,25 @@ namespace coney {
 namespace {
 
 // Returns how many messages of the run stand in front of the last one that a client has had before.
-std::uint64_t overtaken_within(QueueCore& core, QueuePosition first, std::uint64_t count) {
+std::uint64_t count_before_seen(QueueCore& core, QueuePosition first, std::uint64_t count) {
   MessageLane* const lane = core.lanes().find(level_of(first));
   while (lane && count > 1) {
     const MessageLane::Entry* entry = lane->find(place_of(first) + --count);
     if (entry && entry->redelivered()) return count;
   }
   return 0;
+}
+
+// A message may have been overtaken by one behind the run, or by one within it.
+void return_unseen(QueueCore& core, QueuePosition first, std::uint64_t count, bool more) {
+  const Return how = core.is_overtaken(first, count) ? Return::kOvertaken : Return::kUnseen;
+  const QueuePosition seen = first + count_before_seen(core, first, count);
+  for (QueuePosition at = first; at != seen; ++at) {
+    MessageSorter* const sorter = core.choice().sorter();
+    const bool is_rival = !sorter || place_of(seen) < sorter->end_of_rivals(at);
+    core.requeue(at, 1, is_rival ? Return::kOvertaken : how, true);
+  }
+  core.requeue(seen, first + count - seen, how, more);
 }
 
 }  // namespace
@@ -122,13 +135,9 @@ void MessageQueue::settle(QueuePosition first, std::uint64_t count, Settlement s
     case Settlement::kGiveBack:
       requeue(first, count, Return::kGivenBack, more);
       break;
-    case Settlement::kReturnUnseen: {
-      const Return how = core_.is_overtaken(first, count) ? Return::kOvertaken : Return::kUnseen;
-      const std::uint64_t overtaken = overtaken_within(core_, first, count);
-      if (overtaken != 0) core_.requeue(first, overtaken, Return::kOvertaken, true);
-      core_.requeue(first + overtaken, count - overtaken, how, more);
+    case Settlement::kReturnUnseen:
+      return_unseen(core_, first, count, more);
       break;
-    }
   }
   changed();
 }
