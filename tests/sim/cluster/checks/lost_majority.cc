@@ -58,8 +58,16 @@ void await_copy(Dice& dice, const Node& node, const Queue& queue) {
   sleep(os::draw(dice, 0ms, 30ms));
 }
 
-// The survivor misses so much that it needs a snapshot.
+// The survivor misses so much that it needs a snapshot. So may its replicas of other queues, whose
+// copies are then unfinished too when their majority goes.
 void begin_to_catch_up(World& world, Dice& dice, const Cast& cast, Queue& queue) {
+  const auto is_exposed = [&cast](const QueueRow& row) {
+    const auto is_member = [&row](const Node* node) { return row.members.contains(node->name()); };
+    const auto lost = static_cast<std::size_t>(std::ranges::count_if(cast.victims, is_member));
+    return is_member(&cast.survivor) && 2 * lost >= row.members.size();
+  };
+  for (Queue* other : queues_where(world, existing_queues(cast.survivor), is_exposed))
+    other->purged_at = now();
   queue.purged_at = now();
   cast.survivor.kill();
   publish_doomed(world, cast.bystander, queue, 300, 20'000);
