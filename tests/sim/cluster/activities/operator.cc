@@ -58,9 +58,13 @@ bool keep_majority(World& world, Node& node, const Queue& queue,
   const QueueRow before = list_queues(node).value_or(Listing{})[queue.name];
   if (!command()) return false;
   const QueueRow after = list_queues(node).value_or(Listing{})[queue.name];
+  // A node is away for a moment when a direct link replaces its detour.
+  const auto is_running_again = [&] {
+    return list_queues(node).value_or(Listing{})[queue.name].state == "running";
+  };
   if (is_first && knows_truth && before.state == "running" && after.state == "minority" &&
       after.members.size() < before.members.size() && running_nodes(node) == running &&
-      count_events() == events) {
+      count_events() == events && !becomes_true(500ms, is_running_again, 100ms)) {
     violate(5, "{} has lost its majority by a command without --force", queue.name);
   }
   return true;
