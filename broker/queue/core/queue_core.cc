@@ -475,7 +475,30 @@ bool QueueCore::is_with_client(QueuePosition position) {
   return lane && is_with_client(lane->find(place_of(position)));
 }
 
-// A consumer gets its messages in order, so the later ones of the same consumer are unseen too.
+// A message may have been overtaken by one behind the run, or by one within it.
+void QueueCore::return_unseen(QueuePosition first, std::uint64_t count, bool more) {
+  const Return how = is_overtaken(first, count) ? Return::kOvertaken : Return::kUnseen;
+  const QueuePosition seen = first + count_before_seen(first, count);
+  for (QueuePosition at = first; at != seen; ++at) {
+    MessageSorter* const sorter = choice_.sorter();
+    const bool is_rival = !sorter || place_of(seen) < sorter->end_of_rivals(at);
+    requeue(at, 1, is_rival ? Return::kOvertaken : how, true);
+  }
+  requeue(seen, first + count - seen, how, more);
+}
+
+// Returns how many messages of the run stand in front of the last one that a client has had before.
+std::uint64_t QueueCore::count_before_seen(QueuePosition first, std::uint64_t count) {
+  MessageLane* const lane = lanes_.find(level_of(first));
+  while (lane && count > 1) {
+    const Entry* entry = lane->find(place_of(first) + --count);
+    if (entry && entry->redelivered()) return count;
+  }
+  return 0;
+}
+
+// Whether a client may have seen a message behind these unacknowledged ones. A consumer gets its
+// messages in order, so the later ones of the same consumer are unseen too.
 bool QueueCore::is_overtaken(QueuePosition first, std::uint64_t count) {
   constexpr std::uint64_t kLongestLook = 1024;
   MessageLane* lane = lanes_.find(level_of(first));

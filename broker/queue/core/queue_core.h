@@ -198,6 +198,8 @@ class QueueCore final : private LaneOwner {
   // `more`: others come back together with these, in calls that follow at once. Before the last of
   // them nothing is delivered.
   void requeue(QueuePosition first, std::uint64_t count, Return how, bool more = false);
+  // The messages have reached no client. One is flagged if a client may have seen a later one.
+  void return_unseen(QueuePosition first, std::uint64_t count, bool more = false);
   // Like requeue() of one message, which waits for so many milliseconds whatever the settings say.
   void schedule(QueuePosition position, Return how, std::uint64_t delay);
   // A ready message was scheduled before a restart or a change of leader, and has to wait again.
@@ -207,8 +209,6 @@ class QueueCore final : private LaneOwner {
   void reschedule(const DelayedRetries::DelayOf& delay_of) { retries_.reschedule(delay_of); }
   // Whether a client holds the message.
   bool is_with_client(QueuePosition position);
-  // Whether a client may have seen a later message than these unacknowledged ones.
-  bool is_overtaken(QueuePosition first, std::uint64_t count);
   // Dead letters that must arrive and have not, which count where publishes are refused: else
   // nothing would hold up their growth.
   void set_pending_letters(std::uint64_t count, std::uint64_t bytes) {
@@ -278,6 +278,8 @@ class QueueCore final : private LaneOwner {
   void lane_has_more() override;
   void lane_has_read(const Message& message) override { choice_.note(message, leads_); }
   void lane_has_lost(MessageLane& lane, QueuePosition place) override;
+  bool is_overtaken(QueuePosition first, std::uint64_t count);
+  std::uint64_t count_before_seen(QueuePosition first, std::uint64_t count);
   void dispatch();
   void dispatch_by_rules();
   template <bool has_rules>

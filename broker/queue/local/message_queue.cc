@@ -10,31 +10,6 @@
 #include "broker/topology/exchange_queues.h"
 
 namespace coney {
-namespace {
-
-// Returns how many messages of the run stand in front of the last one that a client has had before.
-std::uint64_t count_before_seen(QueueCore& core, QueuePosition first, std::uint64_t count) {
-  MessageLane* const lane = core.lanes().find(level_of(first));
-  while (lane && count > 1) {
-    const MessageLane::Entry* entry = lane->find(place_of(first) + --count);
-    if (entry && entry->redelivered()) return count;
-  }
-  return 0;
-}
-
-// A message may have been overtaken by one behind the run, or by one within it.
-void return_unseen(QueueCore& core, QueuePosition first, std::uint64_t count, bool more) {
-  const Return how = core.is_overtaken(first, count) ? Return::kOvertaken : Return::kUnseen;
-  const QueuePosition seen = first + count_before_seen(core, first, count);
-  for (QueuePosition at = first; at != seen; ++at) {
-    MessageSorter* const sorter = core.choice().sorter();
-    const bool is_rival = !sorter || place_of(seen) < sorter->end_of_rivals(at);
-    core.requeue(at, 1, is_rival ? Return::kOvertaken : how, true);
-  }
-  core.requeue(seen, first + count - seen, how, more);
-}
-
-}  // namespace
 
 constexpr std::uint64_t kBetweenTries = 20;  // Milliseconds.
 
@@ -136,7 +111,7 @@ void MessageQueue::settle(QueuePosition first, std::uint64_t count, Settlement s
       requeue(first, count, Return::kGivenBack, more);
       break;
     case Settlement::kReturnUnseen:
-      return_unseen(core_, first, count, more);
+      core_.return_unseen(first, count, more);
       break;
   }
   changed();

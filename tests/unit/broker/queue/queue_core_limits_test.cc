@@ -641,6 +641,16 @@ TEST(QueueCoreGroups, MessagesThatWereOutBeforeTheRuleComeBackOneByOne) {
   EXPECT_FALSE(queue.core.choice().has_rules());
 }
 
+TEST(QueueCoreGroups, ASeenMessageOfAnotherGroupDoesNotFlagAnUnseenOne) {
+  World queue(grouped_by_type());
+  publish_grouped(queue, {"a0", "b0"});
+  queue.consume(1);
+  queue.core.requeue(1, 1, Return::kFailed);
+  ASSERT_EQ(queue.take_log(), (Log{"1:a0", "1:b0", "1:b0!"}));
+  queue.core.return_unseen(0, 2);
+  EXPECT_EQ(queue.take_log(), (Log{"1:a0", "1:b0!"}));
+}
+
 TEST(QueueCoreGroups, BlockedMessagesExpireAndAreDroppedOldestFirst) {
   QueueSettings settings = grouped_by_type();
   settings.max_length = 2;
