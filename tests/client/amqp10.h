@@ -145,6 +145,7 @@ class Protocol {
   void grant(Link& link, std::uint32_t credit, FlowOptions options = {});
   void open_window(std::uint32_t transfers);
   std::int64_t window() const;
+  std::int64_t brokers_window() const { return brokers_window_; }
   // The session's part of a flow, as it is now.
   amqp10::Flow session_flow() const;
   template <typename Outcome>

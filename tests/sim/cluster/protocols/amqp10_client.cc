@@ -82,12 +82,20 @@ void Amqp10Client::manage(std::string_view method, const std::string& path,
   protocol_.send(*management_.first, v10::management_request(method, path, fields).encoded(),
                  {.is_settled = true});
   std::deque<v10::Delivery>& answers = management_.second->deliveries;
-  await(path, [&] { return !answers.empty(); });
+  await(path, [&] {
+    if (protocol_.brokers_window() <= 0) shut_at_ = now();
+    return !answers.empty();
+  });
   const v10::Delivery answer = std::move(answers.front());
   answers.pop_front();
   const std::string_view status = answer.properties().subject.value_or("");
   if (status.starts_with('2')) return;
   end({status.starts_with('5') ? 541 : 0, fmt::format("{} {}: {}", status, path, answer.body())});
+}
+
+// An alarm shuts the session's window, and a management request is a transfer.
+Time Amqp10Client::excused_until() const {
+  return std::max(Connection::excused_until(), std::min(shut_at_, world_.disturbed.last_held()));
 }
 
 void Amqp10Client::narrow_window(std::uint32_t transfers, Time until) {

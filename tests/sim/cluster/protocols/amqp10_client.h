@@ -18,6 +18,7 @@ class Amqp10Client : public Connection {
   // These two use the management link, and wait for its answer.
   void declare(const Queue& queue);
   void bind(const Queue& queue, const std::string& exchange);
+  Time excused_until() const override;
 
  protected:
   bool is_busy() const { return now() < world_.busy_until; }
@@ -42,6 +43,7 @@ class Amqp10Client : public Connection {
 
   std::pair<v10::Link*, v10::Link*> management_{};
   Time next_heartbeat_, narrow_until_{};
+  Time shut_at_{};  // The last look at which a management request has waited for the window.
   bool is_closing_ = false, is_closed_ = false;
 };
 
