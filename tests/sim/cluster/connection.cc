@@ -30,6 +30,10 @@ void Connection::await(std::string_view request, const std::function<bool()>& is
   }
 }
 
+void Connection::delay_output(Time delay) {
+  static_cast<os::Socket&>(*stream_).delay = delay;
+}
+
 void Connection::end_output() {
   flush();
   ::shutdown(fd_, SHUT_WR);

@@ -21,6 +21,8 @@ class Connection {
   Node& node() const { return node_; }
   // Waits until the deadline, or until `is_done` holds. Returns whether it does.
   bool serve(Time deadline, const std::function<bool()>& is_done = {});
+  // What the client sends from now on takes so much longer to reach the node.
+  void delay_output(Time delay);
   // The last moment at which the node had a reason not to answer.
   virtual Time excused_until() const { return node_.stalled.last_held(); }
 

@@ -94,6 +94,7 @@ void direct(World& world) {
   }
   for (os::Thread* thread : passing) World::join(*thread);
   sleep(world.busy_until - now());
+  while (world.disturbed.holders() != 0) sleep(100ms);  // A lingering step may still cause a fault.
 
   Dice dice(world.plan.audit_seed);
   note("the audit begins");

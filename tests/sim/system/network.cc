@@ -187,7 +187,7 @@ void Socket::send(Segment::Kind kind, std::string_view bytes) {
   route.busy_until = std::max(route.busy_until, scheduler().now());
   if (route.bandwidth != 0)
     route.busy_until += Time(bytes.size() * 1'000'000'000 / route.bandwidth);
-  const Time arrival = route.busy_until + network().latency(machine_, peer_->machine_);
+  const Time arrival = route.busy_until + delay + network().latency(machine_, peer_->machine_);
   outbox_.push_back({kind, arrival, std::string(bytes)});
   bytes_in_flight_ += bytes.size();
   if (outbox_.size() == 1) transmit_at(arrival, kFirstBackoff);

@@ -95,6 +95,7 @@ class Socket final : public Descriptor {
 
   // With this set, the socket fails two seconds after its peer's machine has lost power.
   bool keeps_alive = false;
+  Time delay{};  // It adds to the route's delay for what this socket sends.
 
  private:
   friend class Network;

@@ -41,7 +41,11 @@ void ClaimRaces::on_change(std::string_view client_id, const KeyedIndex::Entry* 
   if (race.has_won) return;
   // A rival that has ended in order has dealt with those before it.
   if (!record.is_connected) race.rivals.clear();
-  if (!now || is_same_claim(now->version, race.seen)) return;
+  if (!now) return;
+  if (is_same_claim(now->version, race.seen)) {
+    race.late_save = {now->version, record};
+    return;
+  }
   if (!race.rivals.empty() && race.rivals.back().version == now->version) race.rivals.pop_back();
   race.rivals.push_back({now->version, record});
 }
@@ -79,6 +83,7 @@ void ClaimRaces::await_rivals(const std::string& client_id, std::uint64_t uptime
   if (rivals.empty()) return then(std::nullopt);
   Rival last = std::move(rivals.back());
   rivals.clear();
+  races_.at(client_id).late_save.reset();
   if (reported_end(last) == End::kWithoutWill) last.record.drop_will();
   if (reported_end(last) == End::kWithHeldWill) last.record.has_held_will = true;
   then(std::move(last));

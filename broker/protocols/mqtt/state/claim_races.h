@@ -7,6 +7,9 @@
 // winner's true predecessor, so the winner waits for its end and decides again. The rival's own
 // records can no longer win, so its node reports the end under a key of its own.
 //
+// The known predecessor can also save once more between the decision and the write, if it could not
+// be closed in time. The winner then takes that state over before it answers.
+//
 // A node that has to read the whole log again sees only the last record, and so misses the rivals.
 
 #include <cstdint>
@@ -16,6 +19,7 @@
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 #include "broker/protocols/mqtt/state/session_table.h"
@@ -47,6 +51,11 @@ class ClaimRaces {
   // them. `then` gets the last one whose client may have been accepted.
   void end_rivals(const std::string& client_id, const Then& then);
 
+  // Returns, only once, the predecessor's last record if that has come behind the decision.
+  std::optional<Rival> take_late_save(const std::string& client_id) {
+    return std::exchange(races_.at(client_id).late_save, std::nullopt);
+  }
+
   // Gets each change of a session's record, like a KeyedLog::Observer.
   void on_change(std::string_view client_id, const KeyedIndex::Entry* now,
                  const SessionRecord& record);
@@ -61,7 +70,8 @@ class ClaimRaces {
   struct Race {
     std::uint64_t nonce = 0;
     KeyVersion seen;
-    std::vector<Rival> rivals{};  // In the order of the log.
+    std::vector<Rival> rivals{};       // In the order of the log.
+    std::optional<Rival> late_save{};  // An accepted rival has taken it over.
     bool has_won = false;
   };
 

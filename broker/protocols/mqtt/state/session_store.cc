@@ -398,14 +398,7 @@ void SessionStore::clear_the_way(const ClaimPtr& claiming, const std::optional<S
   grant.record.lost_ids.history = history_of(shard_.catalog());
   if (old && grant.is_present) {
     grant.record.shares = old->shares;
-    grant.record.incoming = old->incoming;
-    for (IncomingQos2& each : grant.record.incoming)
-      each.is_doubtful |= old_version.epoch < table_.log->first_live_epoch();
-    grant.record.repeated = old->repeated;
-    grant.record.lost_ids = old->lost_ids.continued_in(grant.record.lost_ids.history);
-    grant.record.released = old->released;
-    grant.record.received = old->received;
-    grant.record.due_retained = old->due_retained;
+    resume(grant.record, *old, old_version);
   }
   grant.record.is_imported = grant.is_present && (!old || old->is_imported);
   grant.record.has_queues =
@@ -428,6 +421,28 @@ void SessionStore::clear_the_way(const ClaimPtr& claiming, const std::optional<S
       endings_.seconds_since_end(claim.client_id) < std::min(old->time_of_will(), old->lifetime()))
     return;
   wills_.publish(*old, old_version, Wills::Cause::kTakeover, countdown.add());
+}
+
+// Takes over what the earlier connection has recorded of its messages.
+void SessionStore::resume(SessionRecord& record, const SessionRecord& old,
+                          KeyVersion old_version) const {
+  record.incoming = old.incoming;
+  for (IncomingQos2& each : record.incoming)
+    each.is_doubtful |= old_version.epoch < table_.log->first_live_epoch();
+  record.repeated = old.repeated;
+  record.lost_ids = old.lost_ids.continued_in(history_of(shard_.catalog()));
+  record.released = old.released;
+  record.received = old.received;
+  record.due_retained = old.due_retained;
+}
+
+// Returns whether the claim's record has changed.
+bool SessionStore::takes_late_save(Claiming& claiming) {
+  const auto late = races_.take_late_save(claiming.claim.client_id);
+  if (!late || !claiming.grant.is_present) return false;
+  const std::string before = claiming.grant.record.encode();
+  resume(claiming.grant.record, late->record, late->version);
+  return claiming.grant.record.encode() != before;
 }
 
 bool SessionStore::is_wanted(const Claiming& claiming) const {
@@ -473,6 +488,10 @@ void SessionStore::finish_claim(const ClaimPtr& claiming) {
   const KeyVersion version = claiming->version;
   const bool wins = table_.wins(client_id, version), has_won = races_.has_won(client_id);
   if (wins && races_.has_rivals(client_id)) return take_over_from_rivals(claiming);
+  if (wins && takes_late_save(*claiming)) {
+    return table_.write(client_id, version, claiming->grant.record,
+                        [this, claiming] { finish_claim(claiming); });
+  }
   races_.end(client_id);
   // A displaced claim must not try again and close the winner, because any node that has read its
   // record may be closing its connection. So on_change() has closed it.

@@ -117,6 +117,8 @@ class SessionStore {
   bool goes_on(const SessionClaim& claim, const std::optional<SessionRecord>& old) const;
   void clear_the_way(const ClaimPtr& claiming, const std::optional<SessionRecord>& old,
                      KeyVersion old_version);
+  void resume(SessionRecord& record, const SessionRecord& old, KeyVersion old_version) const;
+  bool takes_late_save(Claiming& claiming);
   bool is_wanted(const Claiming& claiming) const;
   void delete_old_queues(const ClaimPtr& claiming, const std::vector<QueueDeletion>& deletions);
   void store_claim(const ClaimPtr& claiming);

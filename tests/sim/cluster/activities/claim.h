@@ -90,4 +90,24 @@ class Cuts {
   std::vector<os::Network::Route*> routes_;
 };
 
+// Routes that are slower for as long as this lives.
+class Delays {
+ public:
+  Delays() = default;
+  Delays(const Delays&) = delete;
+  Delays& operator=(const Delays&) = delete;
+  ~Delays() {
+    for (const auto& [route, delay] : routes_) route->delay -= delay;
+  }
+
+  void add(const Node& from, const Node& to, Time delay) {
+    if (&from == &to) return;
+    routes_.emplace_back(&os::system().network.route(from.machine(), to.machine()), delay);
+    routes_.back().first->delay += delay;
+  }
+
+ private:
+  std::vector<std::pair<os::Network::Route*, Time>> routes_;
+};
+
 }  // namespace coney::sim::cluster

@@ -123,10 +123,9 @@ void slow_link(World& world, Dice& dice) {
   Node& to = other_node(world, dice, from);
   const Time delay = pick<Time>(dice, {50ms, 400ms, 1500ms});
   note("delays the link from {} to {} by {} s", from.name(), to.name(), seconds(delay));
-  Time& route_delay = os::system().network.route(from.machine(), to.machine()).delay;
-  route_delay += delay;
+  Delays delays;
+  delays.add(from, to, delay);
   let_it_last(world, dice);
-  route_delay -= delay;
   note("ends the delay");
 }
 

@@ -21,7 +21,7 @@ class ExactlyOnce {
         longest_pause_(pick<Time>(dice, {100ms, 500ms})),
         sent_{.highest_id = pick<std::uint16_t>(dice, {12, UINT16_MAX})} {}
 
-  void run(Dice& dice) {
+  void run(Dice& dice, bool leaves_trail = false) {
     note("{} sends to {}", sender_.client_id, receiver_.client_id);
     const Time began = now();
     os::Thread& receiving = World::start_thread("receiver", [this, seed = dice.next()] {
@@ -30,6 +30,7 @@ class ExactlyOnce {
     });
     while (!is_subscribed_ && !world_.is_over) sleep(20ms);
     await_bindings(world_, began);
+    if (leaves_trail && now() < world_.busy_until) leave_trail(dice);
     send(dice);
     await_end_of_run(world_);
     check_all_has_come();
@@ -63,6 +64,46 @@ class ExactlyOnce {
     return time < world_.busy_until ? time : os::kNever;
   }
 
+  // The sender gives up a slow connection. Its messages still arrive there while a slow node, which
+  // cannot close that connection, takes the session over.
+  void leave_trail(Dice& dice) {
+    const Disturbance disturbance(world_);
+    const Time began = now();
+    Node& first = world_.any_node(dice);
+    Node& second = other_node(world_, dice, first);
+    note("leaves messages on their way to {}, and moves to {}", first.name(), second.name());
+    try {
+      send_slowly(first, pick<Time>(dice, {3s, 5s}));
+      Cuts cuts;
+      cuts.cut_both_ways(first, second);
+      Delays delays;
+      const Time delay = pick<Time>(dice, {30ms, 150ms});
+      for (const Node& node : world_.nodes) delays.add(second, node, delay);
+      MqttClient client(second, sender_, &sent_, 10s);
+      client.on_answer = std::bind_front(&ExactlyOnce::take_answer, this);
+      await_handshakes(client);
+    } catch (const Closed& closed) {
+      world_.judge(closed, began, nullptr);
+    }
+  }
+
+  // No message has arrived when this returns.
+  void send_slowly(Node& node, Time delay) {
+    MqttClient client(node, sender_, &sent_, 10s);
+    client.on_answer = std::bind_front(&ExactlyOnce::take_answer, this);
+    client.delay_output(delay);
+    const int count = std::min<int>(sent_.highest_id, 60);
+    for (int n = 0; n != count; ++n) {
+      send_letter(client);
+      client.serve(now() + delay / count);
+    }
+  }
+
+  void send_letter(MqttClient& client) {
+    client.publish({topic(), std::to_string(letters_.size()), 2});
+    letters_.emplace_back();
+  }
+
   void send(Dice& dice) {
     sends_until_ = std::max(world_.busy_until, now() + 2s);
     const auto goes_on = [this] { return now() < sends_until_ || sent_.in_flight() != 0; };
@@ -89,18 +130,15 @@ class ExactlyOnce {
     has_had_burst_ = true;
     MqttClient other(node, passing_client(world_, dice, "other"));
     for (int n = 0;
-         n != 300 && other.serve(now() + 1s, [&] { return other.state().in_flight() < 50; }); ++n) {
-      other.publish({topic(), std::to_string(letters_.size()), 2});
-      letters_.emplace_back();
-    }
+         n != 300 && other.serve(now() + 1s, [&] { return other.state().in_flight() < 50; }); ++n)
+      send_letter(other);
     other.serve(now() + 1s);
   }
 
   void send_some(Dice& dice, MqttClient& client) {
     for (std::uint64_t n = dice.between(1, window_); n != 0; --n) {
-      if (sent_.in_flight() == window_ || now() >= sends_until_) return;
-      client.publish({topic(), std::to_string(letters_.size()), 2});
-      letters_.emplace_back();
+      if (sent_.in_flight() >= window_ || now() >= sends_until_) return;
+      send_letter(client);
     }
   }
 
@@ -180,6 +218,10 @@ class ExactlyOnce {
 
 void send_exactly_once(World& world, Dice& dice) {
   ExactlyOnce(world, dice).run(dice);
+}
+
+void trail_behind_takeover(World& world, Dice& dice) {
+  ExactlyOnce(world, dice).run(dice, true);
 }
 
 void cut_power_in_handshake(World& world, Dice& dice) {

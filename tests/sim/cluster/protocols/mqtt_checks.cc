@@ -23,6 +23,7 @@ constexpr Activity kMqttActivities[] = {
     {"fetch many retained messages", 1, Activity::kLingers, fetch_many_retained},
     {"cut the power in a handshake", 1, Activity::kIsFault | Activity::kLingers,
      cut_power_in_handshake},
+    {"trail behind a takeover", 1, kFaultInCluster | Activity::kLingers, trail_behind_takeover},
     {"lose the node of a will", 1, kFaultInCluster, lose_node_of_will},
     {"cut off a bystander", 1, kFaultInCluster, cut_off_bystander},
     {"cut off a retainer", 2, kFaultInCluster, cut_off_retainer},

@@ -20,6 +20,7 @@ void keep_session(World& world, Dice& dice);
 void share_subscription(World& world, Dice& dice);
 void send_exactly_once(World& world, Dice& dice);
 void cut_power_in_handshake(World& world, Dice& dice);
+void trail_behind_takeover(World& world, Dice& dice);
 void take_over_client_id(World& world, Dice& dice);
 void race_for_client_ids(World& world, Dice& dice);
 void exceed_limits(World& world, Dice& dice);
