@@ -220,12 +220,9 @@ void send_exactly_once(World& world, Dice& dice) {
   ExactlyOnce(world, dice).run(dice);
 }
 
-void trail_behind_takeover(World& world, Dice& dice) {
-  ExactlyOnce(world, dice).run(dice, true);
-}
-
-void cut_power_in_handshake(World& world, Dice& dice) {
+void disturb_handshakes(World& world, Dice& dice) {
   ExactlyOnce clients(world, dice);
+  if (world.nodes.size() > 1 && dice.one_in(2)) return clients.run(dice, true);
   os::Thread& fault = World::start_thread("power", [&] { clients.cut_power_behind_delivery(); });
   clients.run(dice);
   World::join(fault);
