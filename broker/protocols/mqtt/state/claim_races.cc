@@ -16,7 +16,22 @@ std::string key_of_report(std::uint64_t nonce, std::size_t end) {
   return '\0' + (kNamesOfEnds.at(end) + std::to_string(nonce));
 }
 
+// A fence is a tombstone too. It leaves the log long after its claim has been stored or refused.
+std::string key_of_fence(std::uint64_t nonce) {
+  return '\0' + ("fenced " + std::to_string(nonce));
+}
+
 }  // namespace
+
+// ---- fences ----
+
+void ClaimRaces::fence(std::uint64_t nonce, std::function<void()> then) {
+  table_.log->write({key_of_fence(nonce)}, std::move(then));
+}
+
+bool ClaimRaces::is_fenced(std::uint64_t nonce) const {
+  return table_.log->index().entries().contains(key_of_fence(nonce));
+}
 
 // ---- the winner ----
 
@@ -41,11 +56,7 @@ void ClaimRaces::on_change(std::string_view client_id, const KeyedIndex::Entry* 
   if (race.has_won) return;
   // A rival that has ended in order has dealt with those before it.
   if (!record.is_connected) race.rivals.clear();
-  if (!now) return;
-  if (is_same_claim(now->version, race.seen)) {
-    race.late_save = {now->version, record};
-    return;
-  }
+  if (!now || is_same_claim(now->version, race.seen)) return;
   if (!race.rivals.empty() && race.rivals.back().version == now->version) race.rivals.pop_back();
   race.rivals.push_back({now->version, record});
 }
@@ -83,7 +94,6 @@ void ClaimRaces::await_rivals(const std::string& client_id, std::uint64_t uptime
   if (rivals.empty()) return then(std::nullopt);
   Rival last = std::move(rivals.back());
   rivals.clear();
-  races_.at(client_id).late_save.reset();
   if (reported_end(last) == End::kWithoutWill) last.record.drop_will();
   if (reported_end(last) == End::kWithHeldWill) last.record.has_held_will = true;
   then(std::move(last));

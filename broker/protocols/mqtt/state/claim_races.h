@@ -7,10 +7,11 @@
 // winner's true predecessor, so the winner waits for its end and decides again. The rival's own
 // records can no longer win, so its node reports the end under a key of its own.
 //
-// The known predecessor can also save once more between the decision and the write, if it could not
-// be closed in time. The winner then takes that state over before it answers.
-//
 // A node that has to read the whole log again sees only the last record, and so misses the rivals.
+//
+// A predecessor that could not be closed may still save between a claim's decision and its write.
+// So the claim first writes a *fence*, and decides after that. A save that follows the fence in the
+// log is never answered. Release 0.4.0 ignores fences.
 
 #include <cstdint>
 #include <functional>
@@ -19,7 +20,6 @@
 #include <string>
 #include <string_view>
 #include <unordered_map>
-#include <utility>
 #include <vector>
 
 #include "broker/protocols/mqtt/state/session_table.h"
@@ -38,6 +38,10 @@ class ClaimRaces {
 
   explicit ClaimRaces(SessionTable& table) : table_(table) {}
 
+  // `nonce` is that of the predecessor. `then` runs when this node has read the fence.
+  void fence(std::uint64_t nonce, std::function<void()> then);
+  bool is_fenced(std::uint64_t nonce) const;
+
   // A claim is in SessionTable::claiming between these calls. It has decided on the version `seen`.
   void begin(const std::string& client_id, std::uint64_t nonce, KeyVersion seen);
   void end(const std::string& client_id);
@@ -50,11 +54,6 @@ class ClaimRaces {
   // Closes the rivals, waits for their ends for at most SessionTable::kForPredecessor, and forgets
   // them. `then` gets the last one whose client may have been accepted.
   void end_rivals(const std::string& client_id, const Then& then);
-
-  // Returns, only once, the predecessor's last record if that has come behind the decision.
-  std::optional<Rival> take_late_save(const std::string& client_id) {
-    return std::exchange(races_.at(client_id).late_save, std::nullopt);
-  }
 
   // Gets each change of a session's record, like a KeyedLog::Observer.
   void on_change(std::string_view client_id, const KeyedIndex::Entry* now,
@@ -70,8 +69,7 @@ class ClaimRaces {
   struct Race {
     std::uint64_t nonce = 0;
     KeyVersion seen;
-    std::vector<Rival> rivals{};       // In the order of the log.
-    std::optional<Rival> late_save{};  // An accepted rival has taken it over.
+    std::vector<Rival> rivals{};  // In the order of the log.
     bool has_won = false;
   };
 

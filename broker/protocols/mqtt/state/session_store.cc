@@ -91,12 +91,20 @@ void SessionStore::save(std::uint64_t nonce, const SessionRecord& record,
   if (holder == table_.holders.end()) return;
   const std::string& client_id = holder->second.client_id;
   const KeyVersion version{holder->second.epoch, nonce};
-  const auto wins = [this, client_id, version] { return table_.wins(client_id, version); };
+  const auto wins = [this, client_id, version] { return may_save(client_id, version); };
   if (!wins()) return;
   table_.write(client_id, version, record,
                [this, wins, left = table_.find(client_id)->shares, then = std::move(then)] {
                  if (wins()) table_.shares.clean_up(left, then);
                });
+}
+
+// A fenced connection is closed here, because its successor may fail before it replaces the record.
+bool SessionStore::may_save(const std::string& client_id, KeyVersion version) const {
+  if (!table_.wins(client_id, version)) return false;
+  if (!races_.is_fenced(version.nonce)) return true;
+  table_.close_connection(*table_.find(client_id));
+  return false;
 }
 
 void SessionStore::release(std::uint64_t nonce, std::optional<SessionRecord> last,
@@ -188,6 +196,7 @@ struct SessionStore::Claiming {
   bool has_read_again = false;
   KeyVersion predecessor{};
   std::uint64_t waits_until = 0;                       // For that predecessor.
+  std::uint64_t fenced = 0;                            // The nonce of a predecessor.
   bool takes_over = false;                             // It has found a connection.
   bool has_asked_for_clean_start = claim.clean_start;  // decide_again() may change the claim.
   // Is chosen when the claim decides. So a claim that decides later has no lower epoch, however
@@ -262,6 +271,7 @@ void SessionStore::decide(const ClaimPtr& claiming, std::uint64_t read_at) {
     return claiming->answer(SessionGrant{.unpermitted_shares = std::move(filters)});
   claiming->note_will_of(old);
   if (awaits_predecessor(*claiming, old)) return table_.after(SessionTable::kLookAgain, again);
+  if (needs_fence(*claiming, old)) return fence_predecessor(claiming);
   if (old && wills_.has_to_wait(*old)) return table_.after(kTryAgain, again);
   if (old && old->expiry != 0 && !table_.nodes.is_own(old->node) && !claiming->knows_queues &&
       shard_.is_in_cluster())
@@ -379,6 +389,21 @@ bool SessionStore::awaits_predecessor(Claiming& claiming, const std::optional<Se
   return shard_.uptime() < claiming.waits_until;
 }
 
+// Only a session that goes on depends on its predecessor's last save.
+bool SessionStore::needs_fence(const Claiming& claiming,
+                               const std::optional<SessionRecord>& old) const {
+  if (!old || !old->is_connected || old->expiry == 0 || claiming.claim.clean_start) return false;
+  const std::uint64_t nonce = claiming.seen.nonce;
+  return nonce != claiming.fenced &&
+         (!table_.nodes.is_own(old->node) || table_.holders.contains(nonce));
+}
+
+void SessionStore::fence_predecessor(const ClaimPtr& claiming) {
+  claiming->fenced = claiming->seen.nonce;
+  races_.fence(claiming->fenced,
+               [this, claiming, read_at = shard_.uptime()] { decide(claiming, read_at); });
+}
+
 // Queues without a record come from an import of definitions.
 bool SessionStore::goes_on(const SessionClaim& claim,
                            const std::optional<SessionRecord>& old) const {
@@ -398,7 +423,14 @@ void SessionStore::clear_the_way(const ClaimPtr& claiming, const std::optional<S
   grant.record.lost_ids.history = history_of(shard_.catalog());
   if (old && grant.is_present) {
     grant.record.shares = old->shares;
-    resume(grant.record, *old, old_version);
+    grant.record.incoming = old->incoming;
+    for (IncomingQos2& each : grant.record.incoming)
+      each.is_doubtful |= old_version.epoch < table_.log->first_live_epoch();
+    grant.record.repeated = old->repeated;
+    grant.record.lost_ids = old->lost_ids.continued_in(grant.record.lost_ids.history);
+    grant.record.released = old->released;
+    grant.record.received = old->received;
+    grant.record.due_retained = old->due_retained;
   }
   grant.record.is_imported = grant.is_present && (!old || old->is_imported);
   grant.record.has_queues =
@@ -423,28 +455,6 @@ void SessionStore::clear_the_way(const ClaimPtr& claiming, const std::optional<S
   wills_.publish(*old, old_version, Wills::Cause::kTakeover, countdown.add());
 }
 
-// Takes over what the earlier connection has recorded of its messages.
-void SessionStore::resume(SessionRecord& record, const SessionRecord& old,
-                          KeyVersion old_version) const {
-  record.incoming = old.incoming;
-  for (IncomingQos2& each : record.incoming)
-    each.is_doubtful |= old_version.epoch < table_.log->first_live_epoch();
-  record.repeated = old.repeated;
-  record.lost_ids = old.lost_ids.continued_in(history_of(shard_.catalog()));
-  record.released = old.released;
-  record.received = old.received;
-  record.due_retained = old.due_retained;
-}
-
-// Returns whether the claim's record has changed.
-bool SessionStore::takes_late_save(Claiming& claiming) {
-  const auto late = races_.take_late_save(claiming.claim.client_id);
-  if (!late || !claiming.grant.is_present) return false;
-  const std::string before = claiming.grant.record.encode();
-  resume(claiming.grant.record, late->record, late->version);
-  return claiming.grant.record.encode() != before;
-}
-
 bool SessionStore::is_wanted(const Claiming& claiming) const {
   return claiming.then && table_.holders.contains(claiming.claim.nonce);
 }
@@ -459,11 +469,11 @@ void SessionStore::delete_old_queues(const ClaimPtr& claiming,
     for (const QueueDeletion& deletion : deletions) deletion(countdown.add());
   };
   if (!shard_.is_in_cluster()) return delete_all();
-  SessionRecord fence = claiming->grant.record;
-  fence.drop_will();
-  fence.expiry = 0;
-  fence.shares = claiming->old_shares;  // Whoever replaces the record deletes their queues.
-  table_.write(claiming->claim.client_id, claiming->version, fence, [this, claiming, delete_all] {
+  SessionRecord interim = claiming->grant.record;
+  interim.drop_will();
+  interim.expiry = 0;
+  interim.shares = claiming->old_shares;  // Whoever replaces the record deletes their queues.
+  table_.write(claiming->claim.client_id, claiming->version, interim, [this, claiming, delete_all] {
     if (!table_.wins(claiming->claim.client_id, claiming->version)) return finish_claim(claiming);
     note_holder(*claiming);
     delete_all();
@@ -488,10 +498,6 @@ void SessionStore::finish_claim(const ClaimPtr& claiming) {
   const KeyVersion version = claiming->version;
   const bool wins = table_.wins(client_id, version), has_won = races_.has_won(client_id);
   if (wins && races_.has_rivals(client_id)) return take_over_from_rivals(claiming);
-  if (wins && takes_late_save(*claiming)) {
-    return table_.write(client_id, version, claiming->grant.record,
-                        [this, claiming] { finish_claim(claiming); });
-  }
   races_.end(client_id);
   // A displaced claim must not try again and close the winner, because any node that has read its
   // record may be closing its connection. So on_change() has closed it.

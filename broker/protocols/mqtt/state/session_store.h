@@ -99,6 +99,7 @@ class SessionStore {
 
   void on_change(std::string_view key, const KeyedIndex::Entry* before,
                  const KeyedIndex::Entry* now);
+  bool may_save(const std::string& client_id, KeyVersion version) const;
   void end_hold(std::uint64_t nonce, std::optional<SessionRecord> last);
 
   // ---- claims ----
@@ -114,11 +115,11 @@ class SessionStore {
   bool is_overtaken(const Claiming& claiming) const;
   bool came_before(const KeyedIndex::Entry& entry, std::uint64_t uptime) const;
   bool awaits_predecessor(Claiming& claiming, const std::optional<SessionRecord>& old);
+  bool needs_fence(const Claiming& claiming, const std::optional<SessionRecord>& old) const;
+  void fence_predecessor(const ClaimPtr& claiming);
   bool goes_on(const SessionClaim& claim, const std::optional<SessionRecord>& old) const;
   void clear_the_way(const ClaimPtr& claiming, const std::optional<SessionRecord>& old,
                      KeyVersion old_version);
-  void resume(SessionRecord& record, const SessionRecord& old, KeyVersion old_version) const;
-  bool takes_late_save(Claiming& claiming);
   bool is_wanted(const Claiming& claiming) const;
   void delete_old_queues(const ClaimPtr& claiming, const std::vector<QueueDeletion>& deletions);
   void store_claim(const ClaimPtr& claiming);
