@@ -92,6 +92,7 @@ class FakeJournal final : public QueueJournal {
     return records;
   }
   void set_window(std::uint64_t bytes) { queue_window_ = bytes; }
+  void set_stale_chunks(std::set<StoredQueueId> queues) { with_stale_chunks_ = std::move(queues); }
   void begin_epoch(LogEpoch epoch) { epoch_ = epoch; }
   // The end of a turn. Whether somebody is to be told of its records.
   bool submit() {

@@ -17,6 +17,17 @@ TEST_F(QueueProxyTest, MessagesAreConfirmedAndDeliveredWhereverTheClientsAre) {
   EXPECT_EQ(delivered(3), (std::vector<std::string>{"a", "b"}));
 }
 
+TEST_F(QueueProxyTest, AReplicaTakesNoMessagesUntilItsDiscardedChunksAreUnlisted) {
+  node(2).journal.set_stale_chunks({Node::kStored});
+  node(3).journal.set_stale_chunks({Node::kStored});
+  publish(1, "a");
+  wait(300);
+  EXPECT_EQ(confirmed(1), 0U);
+  node(2).journal.set_stale_chunks({});
+  wait(5000);
+  EXPECT_EQ(confirmed(1), 1U);
+}
+
 TEST_F(QueueProxyTest, ALengthIsUnknownUntilTheLeaderHasReportedIt) {
   publish(1, "a");
   run();
