@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cassert>
+#include <charconv>
 #include <utility>
 
 namespace coney {
@@ -16,9 +17,11 @@ std::string key_of_report(std::uint64_t nonce, std::size_t end) {
   return '\0' + (kNamesOfEnds.at(end) + std::to_string(nonce));
 }
 
-// A fence is a tombstone too. It leaves the log long after its claim has been stored or refused.
+// A fence is a tombstone too. Its key ends with the nonce.
+constexpr std::string_view kFence{"\0fenced ", 8};
+
 std::string key_of_fence(std::uint64_t nonce) {
-  return '\0' + ("fenced " + std::to_string(nonce));
+  return std::string(kFence) + std::to_string(nonce);
 }
 
 }  // namespace
@@ -29,8 +32,31 @@ void ClaimRaces::fence(std::uint64_t nonce, std::function<void()> then) {
   table_.log->write({key_of_fence(nonce)}, std::move(then));
 }
 
-bool ClaimRaces::is_fenced(std::uint64_t nonce) const {
-  return table_.log->index().entries().contains(key_of_fence(nonce));
+bool ClaimRaces::may_save(const std::string& client_id, KeyVersion version) {
+  if (!table_.wins(client_id, version)) return false;
+  if (!table_.log->index().entries().contains(key_of_fence(version.nonce))) return true;
+  close_fenced(version.nonce);  // A node that reads the whole log again is told of no tombstone.
+  return false;
+}
+
+void ClaimRaces::on_other_key(std::string_view key) {
+  if (!key.starts_with(kFence)) return;
+  std::uint64_t nonce = 0;
+  std::from_chars(key.data() + kFence.size(), key.data() + key.size(), nonce);
+  close_fenced(nonce);
+}
+
+// Usually the claim's record closes the connection. If the connection ended before that, both its
+// node and the claim would publish its will. So this only acts when the claim has failed.
+void ClaimRaces::close_fenced(std::uint64_t nonce) {
+  static_assert(SessionTable::kForClaim < KeyedLog::kKeptFor, "the fence has to last until then");
+  if (!table_.holders.contains(nonce)) return;
+  table_.after(SessionTable::kForClaim, [this, nonce] {
+    const auto holder = table_.holders.find(nonce);
+    if (holder == table_.holders.end()) return;
+    const KeyedIndex::Entry* entry = table_.entry_of(holder->second.client_id);
+    if (entry && entry->version.nonce == nonce) table_.close_connection(record_of(entry));
+  });
 }
 
 // ---- the winner ----

@@ -9,9 +9,9 @@
 //
 // A node that has to read the whole log again sees only the last record, and so misses the rivals.
 //
-// A predecessor that could not be closed may still save between a claim's decision and its write.
-// So the claim first writes a *fence*, and decides after that. A save that follows the fence in the
-// log is never answered. Release 0.4.0 ignores fences.
+// A predecessor that has not ended may still save between a claim's decision and its write. So the
+// claim first writes a *fence*, and decides after that. A save that follows the fence in the log is
+// never answered. Release 0.4.0 ignores fences, so a claim can miss the last saves of such a node.
 
 #include <cstdint>
 #include <functional>
@@ -40,7 +40,10 @@ class ClaimRaces {
 
   // `nonce` is that of the predecessor. `then` runs when this node has read the fence.
   void fence(std::uint64_t nonce, std::function<void()> then);
-  bool is_fenced(std::uint64_t nonce) const;
+  // Whether this node's connection may store its record and rely on that.
+  bool may_save(const std::string& client_id, KeyVersion version);
+  // Gets each key that has changed and is no client id.
+  void on_other_key(std::string_view key);
 
   // A claim is in SessionTable::claiming between these calls. It has decided on the version `seen`.
   void begin(const std::string& client_id, std::uint64_t nonce, KeyVersion seen);
@@ -73,6 +76,7 @@ class ClaimRaces {
     bool has_won = false;
   };
 
+  void close_fenced(std::uint64_t nonce);
   std::optional<End> reported_end(const Rival& rival) const;
   void await_rivals(const std::string& client_id, std::uint64_t uptime, const Then& then);
   void report_end(std::uint64_t nonce);

@@ -444,7 +444,6 @@ void KeyedLog::end_round(bool has_read) {
 
 // Each node removes all garbage in the order in which it arose, so no node depends on another one.
 void KeyedLog::collect_garbage() {
-  constexpr std::uint64_t kKeptFor = 10'000;  // Milliseconds, in which the other nodes read it.
   constexpr std::size_t kMostAtOnce = 4096;
   constexpr std::uint64_t kMostKeptBytes = std::uint64_t{16} << 20;
   if (keeps_garbage_ && index_.garbage_bytes() < kMostKeptBytes) return;

@@ -36,6 +36,9 @@ struct LogReading {
 
 class KeyedLog : public std::enable_shared_from_this<KeyedLog> {
  public:
+  // The milliseconds for which garbage stays in the log at least, so that the other nodes read it.
+  static constexpr std::uint64_t kKeptFor = 10'000;
+
   // The key's value has changed; either entry may be null. The function must not call the log.
   using Observer = std::function<void(std::string_view key, const KeyedIndex::Entry* before,
                                       const KeyedIndex::Entry* now)>;

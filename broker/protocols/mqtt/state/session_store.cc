@@ -15,7 +15,7 @@ namespace coney {
 namespace {
 
 // All are milliseconds.
-constexpr std::uint64_t kTryAgain = 100, kForClaim = 9000, kHeldUp = 400, kSimultaneous = 48;
+constexpr std::uint64_t kTryAgain = 100, kHeldUp = 400, kSimultaneous = 48;
 constexpr std::uint64_t kRecentSeconds = 7;
 
 // By the clock of the node that has written the record.
@@ -71,7 +71,10 @@ void SessionStore::tick() {
 
 void SessionStore::on_change(std::string_view key, const KeyedIndex::Entry* before,
                              const KeyedIndex::Entry* now) {
-  if (!is_client_id(key)) return wills_.on_change(key, before, now);
+  if (!is_client_id(key)) {
+    races_.on_other_key(key);
+    return wills_.on_change(key, before, now);
+  }
   const SessionRecord old = record_of(before), record = record_of(now);
   table_.shares.change(old.shares, record.shares);
   tokens_.change(old, record);
@@ -91,20 +94,12 @@ void SessionStore::save(std::uint64_t nonce, const SessionRecord& record,
   if (holder == table_.holders.end()) return;
   const std::string& client_id = holder->second.client_id;
   const KeyVersion version{holder->second.epoch, nonce};
-  const auto wins = [this, client_id, version] { return may_save(client_id, version); };
+  const auto wins = [this, client_id, version] { return races_.may_save(client_id, version); };
   if (!wins()) return;
   table_.write(client_id, version, record,
                [this, wins, left = table_.find(client_id)->shares, then = std::move(then)] {
                  if (wins()) table_.shares.clean_up(left, then);
                });
-}
-
-// A fenced connection is closed here, because its successor may fail before it replaces the record.
-bool SessionStore::may_save(const std::string& client_id, KeyVersion version) const {
-  if (!table_.wins(client_id, version)) return false;
-  if (!races_.is_fenced(version.nonce)) return true;
-  table_.close_connection(*table_.find(client_id));
-  return false;
 }
 
 void SessionStore::release(std::uint64_t nonce, std::optional<SessionRecord> last,
@@ -135,7 +130,7 @@ void SessionStore::end_hold(std::uint64_t nonce, std::optional<SessionRecord> la
 }
 
 void SessionStore::verify(std::uint64_t nonce, const std::function<void(bool)>& then) {
-  verify_until(nonce, shard_.uptime() + kForClaim, then);
+  verify_until(nonce, shard_.uptime() + SessionTable::kForClaim, then);
 }
 
 void SessionStore::verify_until(std::uint64_t nonce, std::uint64_t uptime,
@@ -233,9 +228,10 @@ void SessionStore::claim(SessionClaim claim,
   claiming->seen_at -= std::min(claiming->seen_at, waited);
   try_claim(claiming);
   if (!claiming->then) return;
-  shard_.run_after(std::chrono::milliseconds(kForClaim), [weak = std::weak_ptr(claiming)] {
-    if (const auto unanswered = weak.lock()) unanswered->answer(std::nullopt);
-  });
+  shard_.run_after(std::chrono::milliseconds(SessionTable::kForClaim),
+                   [weak = std::weak_ptr(claiming)] {
+                     if (const auto unanswered = weak.lock()) unanswered->answer(std::nullopt);
+                   });
 }
 
 void SessionStore::try_claim(const ClaimPtr& claiming) {

@@ -99,7 +99,6 @@ class SessionStore {
 
   void on_change(std::string_view key, const KeyedIndex::Entry* before,
                  const KeyedIndex::Entry* now);
-  bool may_save(const std::string& client_id, KeyVersion version) const;
   void end_hold(std::uint64_t nonce, std::optional<SessionRecord> last);
 
   // ---- claims ----
