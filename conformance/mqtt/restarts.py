@@ -81,6 +81,22 @@ def qos2(place, restart):
     expect(reader.rest_texts(), ["not released", "new"])
 
 
+@after_either("a repeated message with QoS 2 behind a backlog comes once, although its publisher's session has ended")
+def repeated_behind_backlog(place, restart):
+    place.connect("reader", **LASTING).subscribe("#", 2).disconnect()
+    refusing = place.tap("repeated", **{"x-max-length": 0, "x-overflow": "reject-publish"})
+    writer, other = place.connect("writer", **LASTING), place.connect("other")
+    expect(writer.publish("repeated", "once", 2, packet_id=1), Reason.QUOTA)
+    between = [str(number) for number in range(300)]
+    for text in between:
+        other.publish("between", text, 2)
+    expect((writer.publish("repeated", "once", 2, packet_id=1), place.amqp.drain(refusing)), (Reason.QUOTA, []))
+    place.connect("writer").disconnect()
+    place.connect("later", **LASTING).disconnect()  # Its record is stored after all earlier writes.
+    restart()
+    expect(resumed(place, "reader").rest_texts(), ["once", *between])
+
+
 @after_either("the wills of its clients are published, and not again after the next start")
 def wills(place, restart):
     place.connect("watcher", **LASTING).subscribe("will").disconnect()

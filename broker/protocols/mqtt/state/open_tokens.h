@@ -6,7 +6,6 @@
 #include <set>
 #include <vector>
 
-#include "broker/base/fifo.h"
 #include "broker/protocols/mqtt/state/session_record.h"
 
 namespace coney {
@@ -18,15 +17,15 @@ struct SpareTokens {
 
 class OpenTokens {
  public:
-  static constexpr std::size_t kMostUnrecorded = 16'384;
-
   void change(const SessionRecord& before, const SessionRecord& now) {
     visit(before, [](Lineages& all, std::uint64_t one) { all.erase(all.find(one)); });
     visit(now, [](Lineages& all, std::uint64_t one) { all.insert(one); });
-    for (const std::uint64_t seed : before.repeated) {
-      if (!repeated_.contains(lineage_of(seed))) keep_unrecorded(lineage_of(seed));
-    }
   }
+
+  // For the repetitions that no record has; see Repetitions. Each addition counts.
+  void add_repeated(std::uint64_t lineage) { repeated_.insert(lineage); }
+  void drop_repeated(std::uint64_t lineage) { repeated_.erase(repeated_.find(lineage)); }
+  bool is_repeated(std::uint64_t lineage) const { return repeated_.contains(lineage); }
 
   SpareTokens spare_among(const std::vector<std::uint64_t>& tokens) const {
     SpareTokens spare;
@@ -47,18 +46,7 @@ class OpenTokens {
     for (const std::uint64_t seed : record.repeated) take(repeated_, lineage_of(seed));
   }
 
-  // A record has only its last repetitions, and ends with its session. Their copies may wait in a
-  // backlog for longer.
-  void keep_unrecorded(std::uint64_t lineage) {
-    repeated_.insert(lineage);
-    unrecorded_.push_back(lineage);
-    if (unrecorded_.size() <= kMostUnrecorded) return;
-    repeated_.erase(repeated_.find(unrecorded_.front()));
-    unrecorded_.pop_front();
-  }
-
   Lineages unrouted_, repeated_;
-  Fifo<std::uint64_t> unrecorded_;  // Those of repeated_ that no record has, the oldest first.
 };
 
 }  // namespace coney

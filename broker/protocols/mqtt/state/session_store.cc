@@ -58,6 +58,7 @@ void SessionStore::tick() {
     table_.log->tick();
     retained_->tick(table_.nodes.expects_late_writes());
     wills_.tick();
+    repetitions_.tick();
     if (table_.shares.has_unused()) {
       table_.log->catch_up([this](bool is_current) {
         if (is_current) table_.shares.clean_up_overdue();
@@ -71,6 +72,7 @@ void SessionStore::tick() {
 
 void SessionStore::on_change(std::string_view key, const KeyedIndex::Entry* before,
                              const KeyedIndex::Entry* now) {
+  if (Repetitions::owns(key)) return repetitions_.on_change(key, before, now);
   if (!is_client_id(key)) {
     races_.on_other_key(key);
     return wills_.on_change(key, before, now);
@@ -78,6 +80,7 @@ void SessionStore::on_change(std::string_view key, const KeyedIndex::Entry* befo
   const SessionRecord old = record_of(before), record = record_of(now);
   table_.shares.change(old.shares, record.shares);
   tokens_.change(old, record);
+  repetitions_.keep_those_of(old);
   if (before && (!now || now->version.nonce != before->version.nonce)) {
     if (table_.holders.contains(before->version.nonce)) table_.close_connection(old);
     if (old.is_connected && table_.nodes.is_own(old.node) && now &&

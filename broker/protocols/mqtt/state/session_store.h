@@ -21,6 +21,7 @@
 
 #include "broker/protocols/mqtt/state/claim_races.h"
 #include "broker/protocols/mqtt/state/open_tokens.h"
+#include "broker/protocols/mqtt/state/repetitions.h"
 #include "broker/protocols/mqtt/state/retained_store.h"
 #include "broker/protocols/mqtt/state/session_endings.h"
 #include "broker/protocols/mqtt/state/session_queues.h"
@@ -89,7 +90,7 @@ class SessionStore {
   // Is called every QueueHost::kTickInterval.
   void tick();
   // Of the records, as far as this node has read them.
-  std::uint64_t count() const { return table_.log->index().count(); }
+  std::uint64_t count() const { return table_.log->index().count() - repetitions_.count(); }
   RetainedStore& retained() const { return *retained_; }
   bool has_lost_vhost() const { return table_.log->has_lost_vhost(); }
 
@@ -133,6 +134,7 @@ class SessionStore {
   Wills wills_{table_, *retained_};
   SessionEndings endings_{table_, wills_};
   OpenTokens tokens_;
+  Repetitions repetitions_{table_, tokens_};
   // KeyedIndex::next_epoch() in the last seconds that this node has run, the oldest first.
   std::array<std::uint64_t, 64> earlier_epochs_{};
   unsigned ticks_ = 0;

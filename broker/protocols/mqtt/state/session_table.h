@@ -21,8 +21,8 @@ namespace coney {
 // The reason with which the store closes a connection.
 inline constexpr std::string_view kTakenOver = "another connection has taken over the MQTT session";
 
-// The log's other keys belong to Wills and ClaimRaces. They begin with NUL, which no client id
-// contains.
+// The log's other keys belong to Wills, ClaimRaces and Repetitions. They begin with NUL, which no
+// client id contains.
 inline bool is_client_id(std::string_view key) {
   return !key.starts_with('\0');
 }
