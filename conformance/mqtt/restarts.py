@@ -92,7 +92,6 @@ def repeated_behind_backlog(place, restart):
         other.publish("between", text, 2)
     expect((writer.publish("repeated", "once", 2, packet_id=1), place.amqp.drain(refusing)), (Reason.QUOTA, []))
     place.connect("writer").disconnect()
-    place.connect("later", **LASTING).disconnect()  # Its record is stored after all earlier writes.
     restart()
     expect(resumed(place, "reader").rest_texts(), ["once", *between])
 

@@ -22,7 +22,7 @@ class OpenTokens {
     visit(now, [](Lineages& all, std::uint64_t one) { all.insert(one); });
   }
 
-  // For the repetitions that no record has; see Repetitions. Each addition counts.
+  // For the entries of Repetitions.
   void add_repeated(std::uint64_t lineage) { repeated_.insert(lineage); }
   void drop_repeated(std::uint64_t lineage) { repeated_.erase(repeated_.find(lineage)); }
   bool is_repeated(std::uint64_t lineage) const { return repeated_.contains(lineage); }

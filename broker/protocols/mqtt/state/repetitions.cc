@@ -33,18 +33,13 @@ void Repetitions::on_change(std::string_view key, const KeyedIndex::Entry* befor
   }
 }
 
-void Repetitions::keep_those_of(const SessionRecord& replaced) {
-  for (const std::uint64_t seed : replaced.repeated) {
+// An odd seed is from a cluster with release 0.4.0, and has no lineage.
+void Repetitions::store_new_ones(const SessionRecord& record) {
+  for (const std::uint64_t seed : record.repeated) {
     const std::uint64_t lineage = lineage_of(seed);
     if (seed % 2 != 0 || tokens_.is_repeated(lineage) || storing_ == kMostKept) continue;
     ++storing_;
-    tokens_.add_repeated(lineage);
-    table_.after(0, [this, lineage] {  // The log is on the stack.
-      table_.log->write({key_of_lineage(lineage), {}, ""}, [this, lineage] {
-        --storing_;
-        tokens_.drop_repeated(lineage);
-      });
-    });
+    table_.log->write({key_of_lineage(lineage), {}, ""}, [this] { --storing_; });
   }
 }
 

@@ -1,10 +1,10 @@
 #pragma once
-// Keeps the lineages of repeated messages that no session's record has any more. A record has only
+// Keeps the lineages of the messages with QoS 2 that were routed again. A session's record has only
 // its last repetitions, and ends with its session, but their copies may wait in a subscriber's
 // backlog for longer. Lives in a SessionStore.
 //
-// Each lineage gets an entry of its own in the sessions' log. Every node writes it, so that no
-// crash of one node loses it. Release 0.4.0 takes such an entry for an empty will, and removes it.
+// Each lineage gets an entry of its own in the sessions' log, in front of the first record that has
+// it. Release 0.4.0 takes such an entry for an empty will, and removes it.
 
 #include <cstdint>
 #include <set>
@@ -26,8 +26,8 @@ class Repetitions {
   // Gets each change of a key that it owns, like a KeyedLog::Observer.
   void on_change(std::string_view key, const KeyedIndex::Entry* before,
                  const KeyedIndex::Entry* now);
-  // Has to follow OpenTokens::change() for each change of a session's record.
-  void keep_those_of(const SessionRecord& replaced);
+  // Call this before a connection's record is written.
+  void store_new_ones(const SessionRecord& record);
   // Removes the oldest entries beyond kMostKept.
   void tick();
   std::size_t count() const { return by_age_.size(); }

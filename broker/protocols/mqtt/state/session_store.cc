@@ -80,7 +80,6 @@ void SessionStore::on_change(std::string_view key, const KeyedIndex::Entry* befo
   const SessionRecord old = record_of(before), record = record_of(now);
   table_.shares.change(old.shares, record.shares);
   tokens_.change(old, record);
-  repetitions_.keep_those_of(old);
   if (before && (!now || now->version.nonce != before->version.nonce)) {
     if (table_.holders.contains(before->version.nonce)) table_.close_connection(old);
     if (old.is_connected && table_.nodes.is_own(old.node) && now &&
@@ -99,6 +98,7 @@ void SessionStore::save(std::uint64_t nonce, const SessionRecord& record,
   const KeyVersion version{holder->second.epoch, nonce};
   const auto wins = [this, client_id, version] { return races_.may_save(client_id, version); };
   if (!wins()) return;
+  repetitions_.store_new_ones(record);
   table_.write(client_id, version, record,
                [this, wins, left = table_.find(client_id)->shares, then = std::move(then)] {
                  if (wins()) table_.shares.clean_up(left, then);
@@ -129,6 +129,7 @@ void SessionStore::end_hold(std::uint64_t nonce, std::optional<SessionRecord> la
     // The client would take an empty session that it was never told of for its earlier one.
     if (holder.mapped().has_new_session) last->expiry = 0;
   }
+  repetitions_.store_new_ones(*last);
   endings_.begin(client_id, {holder.mapped().epoch, nonce}, std::move(*last));
 }
 
