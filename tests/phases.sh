@@ -342,6 +342,7 @@ phase_simulator-long() {
   build/gate/bin/coney-sim cluster --from 92765 --seeds 1 --mixed  # A discarded chunk hid copied messages.
   build/gate/bin/coney-sim cluster --from 94716 --seeds 1 --mixed  # An overtaken message had no flag.
   build/gate/bin/coney-sim cluster --from 95985 --seeds 1 --mixed  # A session ended with an old record.
+  build/gate/bin/coney-sim cluster --from 101751 --seeds 1 --mixed  # Each get read a whole backlog again.
   build/gate/bin/coney-sim cluster --from 308606597 --seeds 1 --delivery  # A chunk lacked an announcement.
 }
 

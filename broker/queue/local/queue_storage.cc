@@ -218,9 +218,9 @@ bool QueueStorage::changed(std::size_t lanes, bool leads) {
   bool has_filled = false;
   const std::uint64_t paged = lane_.paged_count();
   while (lane_.is_paged() || lane_.hollow_count() != 0 || lane_.parking()) {
-    if (lane_.parking())
-      pages_.limit_parked(journal_.queue_window() / lanes,
-                          [this] { return !journal_.congested(); });
+    const std::uint64_t window = journal_.queue_window() / lanes;
+    if (lane_.parking()) pages_.limit_parked(window, [this] { return !journal_.congested(); });
+    pages_.take_window(window);
     pages_.read_ahead();
     if (leads) pages_.measure_next();
     const bool fills = lane_.hollow_count() + lane_.shelved_count() != 0 && pages_.fill_next(leads);

@@ -9,8 +9,7 @@
 namespace coney {
 namespace {
 
-constexpr std::uint64_t kNear = 2 * kChunkTargetMessages;      // positions until it is needed
-constexpr std::uint64_t kEnoughAhead = 4 * kChunkTargetBytes;  // put back and not delivered
+constexpr std::uint64_t kNear = 2 * kChunkTargetMessages;  // positions until it is needed
 constexpr int kReadsAtOnce = 4;
 
 // The ranges of `known` ascend.
@@ -168,11 +167,16 @@ QueuePages::Page& QueuePages::write_rest(QueuePosition from, QueuePosition end) 
 
 // ---- back into memory ----
 
+// What does not fit into the window would be paged out again before it is delivered.
+void QueuePages::take_window(std::uint64_t window) {
+  enough_ahead_ = std::clamp<std::uint64_t>(window / 2, 1, kMostAhead);
+}
+
 bool QueuePages::needs_next_page() const {
   if (!lane_.is_paged()) return false;
   const QueuePosition first = lane_.first_paged().first;
   if (first < needed_end_) return true;
-  return !rests_ && first - lane_.next_fresh() < kNear && ahead_bytes_ < kEnoughAhead;
+  return !rests_ && first - lane_.next_fresh() < kNear && ahead_bytes_ < enough_ahead_;
 }
 
 bool QueuePages::read_up_to(QueuePosition position) {
@@ -197,7 +201,7 @@ void QueuePages::read_ahead() {
   if (!needs_next_page() || first_paged().is_too_new) return;
   auto at = at_or_behind(lane_.first_paged().first);
   std::uint64_t bytes = 0;
-  for (int n = 0; n != kReadsAtOnce && bytes < kEnoughAhead && at != chunks_.end(); ++n, ++at) {
+  for (int n = 0; n != kReadsAtOnce && bytes < enough_ahead_ && at != chunks_.end(); ++n, ++at) {
     bytes += at->chunk.place().length;
     if (!at->paged_from || at->bytes() || at->chunk.has_failed() || at->corrupt) continue;
     if (at->chunk.ask()) disk_.read(at->number, at->chunk.place());

@@ -89,6 +89,8 @@ class QueuePages {
 
   bool rests() const { return rests_; }
   void wake() { rests_ = false; }
+  // The bytes of ready messages that the lane may keep in memory. They limit read_ahead().
+  void take_window(std::uint64_t window);
   // Asks for what will be needed soon.
   void read_ahead();
   // Whether this message and all in front of it are in memory. If they are not, read_ahead() brings
@@ -260,7 +262,8 @@ class QueuePages {
   ShortFifo<std::pair<QueuePosition, std::uint64_t>> ahead_;
   // Files that still hold chunks of which nothing lives.
   std::vector<std::weak_ptr<SegmentFile>> left_behind_;
-  std::uint64_t ahead_bytes_ = 0;
+  static constexpr std::uint64_t kMostAhead = 4 * kChunkTargetBytes;
+  std::uint64_t ahead_bytes_ = 0, enough_ahead_ = kMostAhead;
   std::uint64_t parked_window_ = 0;
   std::uint64_t unshelvable_ = 0;  // The memory of the parked messages that shelve() has left.
   QueuePosition next_measured_ = UINT64_MAX;

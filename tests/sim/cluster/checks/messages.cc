@@ -93,7 +93,7 @@ void check_count(const World& world, const Queue& queue, Count& count) {
 }
 
 // The consumers have emptied most queues, but copies and new leaders are to meet messages that are
-// paged out. That takes more than the window, and more than the megabyte that a queue reads ahead.
+// paged out. That takes more than the window, and more than the chunks that a queue reads ahead.
 void add_backlogs(World& world, Node& node) {
   if (world.plan.storage.queue_window > (256 << 10)) return;
   for (Queue& queue : world.queues) {

@@ -418,6 +418,25 @@ TEST_F(QueuePagesTest, ConsumersGetWhatStandsBehindADamagedChunk) {
   EXPECT_EQ(delivered_, 1u);
 }
 
+TEST_F(QueuePagesTest, ABacklogIsReadOnceWhenTheWindowIsSmallerThanTheUsualReadAhead) {
+  constexpr std::uint64_t kWindow = 512 << 10, kMessages = 200;
+  for (std::uint64_t n = 0; n != kMessages; ++n) core_.publish(message(20'000), true);
+  pages_.take_window(kWindow);
+  std::size_t reads = 0;
+  for (std::uint64_t got = 0; got != kMessages; ++got) {
+    do {
+      reads += to_read_.size();
+      finish_reads();
+      pages_.read_ahead();
+      if (lane_.resident_bytes() > kWindow) pages_.page_out(kWindow / 4);
+      finish_writes();
+    } while (!to_read_.empty());
+    ASSERT_TRUE(core_.get(true));
+    for (const PositionRun& run : std::exchange(lane_.departures(), {})) pages_.departed(run);
+  }
+  EXPECT_LE(reads, files_.size());
+}
+
 TEST_F(QueuePagesTest, ATtlOfZeroReachesAConsumerThatWaitsForAnEvictedMessage) {
   core_.publish(message(10), true);
   pages_.evict_fresh(false, 0, [] { return true; });
