@@ -2,6 +2,7 @@
 // wrong. What was answered with success has to be true at every node in the end.
 
 #include <boost/json/parse.hpp>
+#include <set>
 
 #include "tests/sim/cluster/world.h"
 
@@ -96,8 +97,13 @@ class Administrator {
   bool remove(std::string_view path) {
     world_.definitions.erase(fill(path, name_));
     const HttpAnswer answer = request("DELETE", path);
-    if (answer || answer.status == 404) expect(path, false);
+    if ((answer || answer.status == 404) && !may_come_late_.contains(path)) expect(path, false);
     return bool(answer);
+  }
+  // A request that has failed may still be carried out, even after its objects were removed.
+  void may_come_late(std::string_view path) { may_come_late_.insert(path); }
+  void update(std::string_view path, const json::value& body) {
+    if (!request("PUT", path, body)) may_come_late(path);
   }
   HttpAnswer request(std::string_view method, std::string_view path, const json::value& body = {}) {
     sleep(os::draw(dice_, 0s, pick<Time>(dice_, {1ms, 500ms})));
@@ -122,6 +128,7 @@ class Administrator {
   World& world_;
   Dice& dice_;
   const std::string name_ = fresh_name(dice_, "made");
+  std::set<std::string_view> may_come_late_;  // The paths are literals.
 };
 
 void manage_object(Administrator& administrator, const Kind& kind, Dice& dice) {
@@ -130,12 +137,9 @@ void manage_object(Administrator& administrator, const Kind& kind, Dice& dice) {
   if (is_spoilt) spoil(body, dice);
   const bool is_created = administrator.create(kind.path, body);
   if (is_created && is_spoilt) administrator.forget(kind.path);  // It may not be durable.
-  // A request that has failed may still be carried out, even after the removal.
-  const bool may_come_late =
-      is_created && dice.one_in(4) &&
-      !administrator.request("PUT", kind.path, administrator.parse(kind.body));
+  if (is_created && dice.one_in(4)) administrator.update(kind.path, administrator.parse(kind.body));
   if (is_created && dice.one_in(2)) administrator.remove(kind.path);
-  if (!kind.can_be_read || may_come_late) administrator.forget(kind.path);
+  if (!kind.can_be_read) administrator.forget(kind.path);
 }
 
 void manage_binding(Administrator& administrator, Dice& dice) {
@@ -159,9 +163,9 @@ void administer(World& world, Dice& dice) {
   if (dice.one_in(2)) manage_binding(administrator, dice);
   if (dice.one_in(3)) administrator.request("GET", "/api/definitions/@");
   if (dice.one_in(3)) {
-    administrator.request("PUT", "/api/users/@", json::object{{"tags", "management"}});
-    administrator.request("PUT", "/api/vhosts/@",
-                          json::object{{"default_queue_type", "quorum"}, {"tracing", true}});
+    administrator.update("/api/users/@", json::object{{"tags", "management"}});
+    administrator.update("/api/vhosts/@",
+                         json::object{{"default_queue_type", "quorum"}, {"tracing", true}});
   }
   if (dice.one_in(2)) administrator.remove_vhost_and_user();
 }
@@ -178,7 +182,10 @@ void import_definitions(World& world, Dice& dice) {
   if (answer || answer.status == 400) administrator.expect("/api/vhosts/@", bool(answer));
   if (!answer || is_spoilt) return;
   administrator.expect("/api/policies/@/@", true);
-  if (dice.one_in(3)) administrator.request("POST", "/api/definitions", file);
+  if (dice.one_in(3) && !administrator.request("POST", "/api/definitions", file)) {
+    administrator.may_come_late("/api/vhosts/@");
+    administrator.may_come_late("/api/users/@");
+  }
   if (dice.one_in(2)) administrator.remove_vhost_and_user();
 }
 
