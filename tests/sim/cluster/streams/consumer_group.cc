@@ -11,7 +11,8 @@ namespace {
 // The broker waits so long for the answer to a ConsumerUpdate before the group goes on.
 constexpr Time kHandOverLimit = 10s;
 
-// The broker has closed the connection of a member that does not answer.
+// After this time the broker closes the socket of a member that does not answer, without a frame.
+constexpr Time kAnswerLimit = 60s;
 struct Dismissed {};
 
 // A late member becomes prompt when the publishers have stopped.
@@ -41,6 +42,10 @@ class Seat {
   // It has been told to begin, and has answered.
   bool is_active() const { return reader_.has_value() && !is_lost(); }
   bool is_lost() const { return !client_.has_link(link_); }
+  // The broker's time limit begins a little before the update arrives.
+  bool may_be_dismissed() const {
+    return !unanswered_.empty() && unanswered_.front().came_at + kAnswerLimit - 1s < now();
+  }
   // Answers the updates that are due, and gives credit.
   void work();
   // The seat must not be used after this.
@@ -205,19 +210,26 @@ Time Group::draw_delay(Dice& dice, Temper temper) const {
 // A member subscribes again to a stream that it has lost, and keeps its other subscriptions.
 bool Group::attend(Dice& dice, StreamClient& client, Temper temper, Time leaves_at) {
   std::deque<std::optional<Seat>> seats(shares_.size());
-  while (!has_ended() && (now() < leaves_at || now() >= world_.busy_until)) {
-    auto seat = seats.begin();
-    for (Share& share : shares_) {
-      if (*seat && (*seat)->is_lost()) {
-        (*seat)->leave();
-        seat->reset();
+  try {
+    while (!has_ended() && (now() < leaves_at || now() >= world_.busy_until)) {
+      auto seat = seats.begin();
+      for (Share& share : shares_) {
+        if (*seat && (*seat)->is_lost()) {
+          (*seat)->leave();
+          seat->reset();
+        }
+        if (!*seat)
+          seat->emplace(world_, client, share, properties_,
+                        [&] { return draw_delay(dice, temper); });
+        if (*seat) (*seat)->work();
+        ++seat;
       }
-      if (!*seat)
-        seat->emplace(world_, client, share, properties_, [&] { return draw_delay(dice, temper); });
-      if (*seat) (*seat)->work();
-      ++seat;
+      client.serve(now() + (world_.is_audited ? 200ms : 50ms));
     }
-    client.serve(now() + (world_.is_audited ? 200ms : 50ms));
+  } catch (const Closed&) {
+    const auto is_overdue = [](const auto& seat) { return seat && seat->may_be_dismissed(); };
+    if (std::ranges::any_of(seats, is_overdue)) throw Dismissed();
+    throw;
   }
   if (dice.one_in(2)) return false;
   for (std::optional<Seat>& seat : seats) {
@@ -230,13 +242,7 @@ void Group::be_member(Dice& dice, Temper temper) {
   const Time longest_session = pick<Time>(dice, {1s, 5s, 1h, 1h});
   const auto goes_on = [this] { return !has_ended(); };
   const auto work = [&](StreamClient& client) {
-    try {
-      return attend(dice, client, temper, now() + os::draw(dice, 100ms, longest_session));
-    } catch (const Closed& closed) {
-      const bool is_overdue = closed.text.find("consumer update") != std::string::npos;
-      if (temper == Temper::kMute && is_overdue) throw Dismissed();
-      throw;
-    }
+    return attend(dice, client, temper, now() + os::draw(dice, 100ms, longest_session));
   };
   while (goes_on()) {
     sleep(os::draw(dice, 0s, 2s));
