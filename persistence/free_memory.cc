@@ -14,6 +14,9 @@ void release_free_memory() {
   if (mi_collect) {
     mi_collect(true);
   } else {
+    // If a sanitizer has replaced malloc, the first call sets up glibc's heap. Two threads that do
+    // so at once crash, or abort when they end.
+    [[maybe_unused]] static const int first = malloc_trim(0);
     malloc_trim(0);
   }
 }
