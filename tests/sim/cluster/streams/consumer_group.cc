@@ -226,9 +226,9 @@ bool Group::attend(Dice& dice, StreamClient& client, Temper temper, Time leaves_
       }
       client.serve(now() + (world_.is_audited ? 200ms : 50ms));
     }
-  } catch (const Closed&) {
+  } catch (const Closed& closed) {
     const auto is_overdue = [](const auto& seat) { return seat && seat->may_be_dismissed(); };
-    if (std::ranges::any_of(seats, is_overdue)) throw Dismissed();
+    if (closed.code == 0 && std::ranges::any_of(seats, is_overdue)) throw Dismissed();
     throw;
   }
   if (dice.one_in(2)) return false;
