@@ -88,12 +88,19 @@ void fan_out_batch_to_node(World& world, Dice& dice) {
     violate(13, "a link has carried {} bytes for {} small messages", link.carried(), kCount);
 }
 
+// Each shard has budgets of its own for uncommitted entries, and for those that a slow replica may
+// still need.
+unsigned most_shards(const World& world) {
+  return std::ranges::max_element(world.nodes, {}, &Node::shards)->shards;
+}
+
 void fan_out_to_replicas(World& world, Dice& dice) {
   const Cast cast = cast_of(world, dice);
   const Route route = fan_of(world, dice, cast.first, QueueType::kQuorum);
   const MemoryWatch watch(world);
   publish_in_turn(world, pick(dice, world.nodes), route, 1, kBulky);
-  watch.check_peak(12 * kMegabyte, "for one message to many queues");
+  watch.check_peak(13 * kMegabyte + 2 * kBulky * most_shards(world),
+                   "for one message to many queues");
 }
 
 // The proxy of each queue sends the message, and the leaders' node has to join its pieces.
@@ -103,9 +110,7 @@ void fan_out_in_pieces(World& world, Dice& dice) {
   const NarrowLink link(world, cast.second, cast.first, 2 * kMegabyte);
   const MemoryWatch watch(world);
   publish_in_turn(world, cast.second, route, 1, 3 * kBulky);
-  // Each shard has a budget of its own for the entries that the slow replica may still need.
-  const unsigned shards = std::ranges::max_element(world.nodes, {}, &Node::shards)->shards;
-  watch.check_peak((15 + std::max(shards, 3U)) * kMegabyte,
+  watch.check_peak((15 + std::max(most_shards(world), 3U)) * kMegabyte,
                    "for one message that travels to many queues");
 }
 
