@@ -33,9 +33,9 @@ _STARTED = "Server startup complete"
 # "key = value" for every broker that is started.
 SETTINGS: list[str] = []
 
-# Lines of the log that no check may cause: errors of the broker itself, and what a sanitizer or an assertion
-# prints. Errors of a connection or a channel are the client's: a refused login, a fault that closes it.
-FATAL = re.compile("Sanitizer|runtime error:|Assertion")
+# Lines of the log that no check may cause: errors of the broker itself, and what a sanitizer, an assertion or
+# an abort prints. Errors of a connection or a channel are the client's: a refused login, a fault that closes it.
+FATAL = re.compile("Sanitizer|runtime error:|Assertion|Fatal glibc error|terminate called")
 _ALARMING = re.compile(rf"\[critical\]|\[error\] <(?!connection>|channel>)|{FATAL.pattern}")
 
 
