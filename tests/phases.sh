@@ -449,7 +449,7 @@ phase_arm64() {
 }
 
 phase_optimised() {
-  optimised coneyctl coney-crash
+  optimised coney-crash
   export CONEY_BINARY=$PWD/build/optimised/bin/coney
   suites wire pika amqp10-messages management
   suites stomp --script=--quick

@@ -9,7 +9,7 @@ import time
 from collections.abc import Callable
 
 import pika
-from storage_broker import BIN, MB, Figures, StorageBroker, bench
+from storage_broker import BIN, CONEY, MB, Figures, StorageBroker, bench
 
 MESSAGE_SIZE = 10_000
 
@@ -66,7 +66,7 @@ def measure(options: argparse.Namespace, broker: StorageBroker) -> None:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--gigabytes", type=float, default=10, help="of the backlog; the disk needs twice as much")
-    parser.add_argument("--coney", type=pathlib.Path, default=BIN / "coney")
+    parser.add_argument("--coney", type=pathlib.Path, default=CONEY)
     parser.add_argument("--bench", type=pathlib.Path, default=BIN / "coney-bench")
     options = parser.parse_args()
     broker = StorageBroker(options.coney)

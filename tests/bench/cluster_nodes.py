@@ -13,7 +13,7 @@ import pika
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[2]))
 
-from conformance.broker import binary
+from conformance.broker import ROOT
 from conformance.cluster import SIZE, Cluster
 from conformance.network import Network
 from conformance.replay import management
@@ -26,7 +26,7 @@ def timed(action):
 
 
 def bench(uri, *words):
-    command = [binary().parent / "coney-bench", "--uri", uri, "--json", "-", *map(str, words)]
+    command = [ROOT / "build/release/bin/coney-bench", "--uri", uri, "--json", "-", *map(str, words)]
     return json.loads(subprocess.run(command, stdout=subprocess.PIPE, check=True).stdout)
 
 

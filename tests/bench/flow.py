@@ -10,7 +10,7 @@ import statistics
 
 from brokers import Coney
 from scenarios import KIB, MANUAL, NEVER_WAITS, TEN
-from storage_broker import BIN, MB, Figures, bench
+from storage_broker import BIN, CONEY, MB, Figures, bench
 
 PACED = ["--max-backlog", "10000"]
 LOADS = {"one queue, 16 B": [], "one queue, 1 KiB": KIB, "ten queues, 16 B": TEN, "ten queues, 1 KiB": TEN + KIB}
@@ -33,7 +33,7 @@ def main():
     parser.add_argument("--json", type=pathlib.Path, help="write the figures to this file")
     parser.set_defaults(bench=BIN / "coney-bench")
     options, figures = parser.parse_args(), Figures()
-    broker = Coney(BIN / "coney")
+    broker = Coney(CONEY)
     try:
         for load in LOADS:
             measure(options, figures, broker, load)

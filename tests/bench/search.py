@@ -10,7 +10,7 @@ import threading
 import time
 
 from managed_broker import Client, ManagedBroker
-from storage_broker import BIN, Figures, bench
+from storage_broker import BIN, CONEY, Figures, bench
 
 
 def search_until(ended: threading.Event, broker: ManagedBroker) -> float:
@@ -44,8 +44,8 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--messages", type=int, default=500_000, help="in the backlog, of 1,000 bytes each")
     parser.add_argument("--seconds", type=float, default=10, help="of each measurement")
-    for option, program in (("--coney", "coney"), ("--bench", "coney-bench")):
-        parser.add_argument(option, type=pathlib.Path, default=BIN / program)
+    parser.add_argument("--coney", type=pathlib.Path, default=CONEY)
+    parser.add_argument("--bench", type=pathlib.Path, default=BIN / "coney-bench")
     options = parser.parse_args()
     broker = ManagedBroker(options.coney)
     try:

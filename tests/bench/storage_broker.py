@@ -10,6 +10,7 @@ import time
 from brokers import ROOT, BrokerFailed, Coney
 
 BIN = ROOT / "build" / "release" / "bin"
+CONEY = pathlib.Path(os.environ.get("CONEY_BINARY") or BIN / "coney")  # The broker that is measured.
 MB = 1024 * 1024
 
 

@@ -11,8 +11,9 @@ import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3]))
 
-from conformance.broker import Broker, binary
+from conformance.broker import ROOT, Broker
 
+BIN = ROOT / "build/release/bin"
 OFF = ("management.history.max_size = 0", "management.audit.max_size = 0")
 
 
@@ -27,7 +28,7 @@ def publish(settings: tuple[str, ...], queues: int) -> tuple[float, float]:
     """Returns the messages per second, and the share of a core that those threads take."""
     with Broker(settings=settings) as node:
         began, used = time.monotonic(), recording_seconds(node)
-        output = subprocess.check_output([binary().with_name("coney-bench"), "--uri", node.uri, "--json", "-",
+        output = subprocess.check_output([BIN / "coney-bench", "--uri", node.uri, "--json", "-",
                                           "throughput", "--time=10", "--persistent", "--durable", "--confirms=100",
                                           f"--queues={queues}", f"--publishers={queues}", f"--consumers={queues}"])
         return json.loads(output)["delivered_per_second"], (recording_seconds(node) - used) / (time.monotonic() - began)
@@ -45,7 +46,7 @@ def load_month(queues: int) -> None:
     node = Broker()
     file = node.directory / "data/history.sqlite"
     file.parent.mkdir()
-    subprocess.run([binary().with_name("history-fill"), file, str(queues)], check=True)
+    subprocess.run([BIN / "history-fill", file, str(queues)], check=True)
     print(f"A month of {queues:,} queues takes {file.stat().st_size / 1e6:.0f} MB")
     with node, file.open("rb") as opened:
         os.fsync(opened.fileno())
