@@ -31,7 +31,7 @@ Amqp10Session::Amqp10Session(World& world, Node& node, std::uint64_t seed)
 
 // An alarm on any node may block a publisher.
 Time Amqp10Session::excused_until() const {
-  return published_ != 0 ? world_.disturbed.last_held() : Connection::excused_until();
+  return published_ != 0 ? world_.disturbed.last_held() : Amqp10Client::excused_until();
 }
 
 bool Amqp10Session::serve(Time deadline, const std::function<bool()>& is_done) {
