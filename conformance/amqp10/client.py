@@ -142,6 +142,10 @@ class Receiver:
         self.client.wait("the end of a drain", lambda: not self.link.draining(), self.link)
         return self.take(self.link.queued)
 
+    def detach(self) -> None:
+        self.link.close()
+        self.client.wait("detach", lambda: self.link.state & Endpoint.REMOTE_CLOSED)
+
 
 class Client(contextlib.AbstractContextManager["Client"]):
     """Its calls raise Refused. With `tls`, the broker's certificate has to name localhost."""
@@ -236,6 +240,12 @@ class Client(contextlib.AbstractContextManager["Client"]):
         link.source.address, link.snd_settle_mode = address, Link.SND_UNSETTLED
         if filters:
             link.source.filter.put_dict(filters)
+        self._attach(link)
+        return Receiver(self, link)
+
+    def temporary_queue(self) -> Receiver:
+        link = self._begin().receiver(uuid.uuid4().hex)
+        link.source.dynamic = True
         self._attach(link)
         return Receiver(self, link)
 

@@ -184,6 +184,17 @@ def direct_replies(first, second, third):
     expect(refusal(lambda: third.sender(request.reply_to)).condition, "amqp:not-found")
 
 
+@across_nodes("a temporary queue is gone when the detach of its link is answered")
+def temporary(*clients):
+    for client in clients * 10:
+        replies = client.temporary_queue()
+        attach = functools.partial(client.sender, replies.address)
+        attach()
+        replies.detach()
+        refused = refusal(attach)
+        expect(refused and refused.condition, "amqp:not-found")
+
+
 @across_nodes("the HTTP API of another node shows a connection's sessions and links, and closes it")
 def sessions(first, second, _third):
     name, http = led_by_first(first, "quorum"), Vhost(cluster.nodes[2]).http

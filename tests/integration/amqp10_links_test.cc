@@ -345,8 +345,7 @@ TEST_F(Amqp10Address, ThatIsDynamicLivesAsLongAsItsLink) {
   EXPECT_EQ(owner.take(link).body(), "private");
   EXPECT_EQ(ending_of([&] { other.receiver({address}); }), "detach amqp:resource-locked");
   owner.detach(link);
-  EXPECT_TRUE(
-      becomes_true([&] { return other.publish(anonymous, addressed_to(address)) == "released"; }));
+  EXPECT_EQ(other.publish(anonymous, addressed_to(address)), "released");
 }
 
 TEST_F(Amqp10Address, ForDirectRepliesReachesOnlyALinkWithCredit) {

@@ -16,14 +16,25 @@ void LinkDetacher::take(const amqp10::Detach& detach) {
     if (session_.closing()) return;
     session_.router().send_confirms();
     remove(*link);
-    session_.wire().send(answer);
+    answer_after_deletion(link->terms().own_queue, answer);
   });
+}
+
+// A client that has the answer must not find the queue. JMS deletes a temporary queue in this way.
+void LinkDetacher::answer_after_deletion(const std::string& queue, const amqp10::Detach& answer) {
+  std::optional<PermittedCommand> deletion = deletion_of(queue);
+  if (!deletion) return session_.wire().send(answer);
+  const auto deleted = [this, answer](TopologyAnswer&) {
+    if (!session_.closing()) session_.wire().send(answer);
+  };
+  session_.scope().requests().ask_topology(std::move(*deletion), nullptr, deleted);
 }
 
 void LinkDetacher::detach(AttachedLink& link, const Amqp10Error& error) {
   session_.end_batch();
   session_.router().send_confirms();
   remove(link);
+  delete_own_queue(link.terms().own_queue);
   send_detach(link.terms(), error);
 }
 
@@ -51,7 +62,6 @@ void LinkDetacher::remove(AttachedLink& link) {
   session_.wire().drop_rest_of(link.handle());
   session_.links().remove(link);
   session_.links().window_has_opened();  // The rest of its delivery may have been in the way.
-  delete_own_queue(link.terms().own_queue);
 }
 
 void LinkDetacher::abandon_all() {
@@ -61,15 +71,19 @@ void LinkDetacher::abandon_all() {
   });
 }
 
-// If this fails, the queue goes with the connection, because it is exclusive.
 void LinkDetacher::delete_own_queue(const std::string& name) {
+  if (std::optional<PermittedCommand> deletion = deletion_of(name))
+    submit_for({}, session_.scope().shard(), std::move(*deletion));
+}
+
+// If the deletion fails, the queue goes with the connection, because it is exclusive.
+std::optional<PermittedCommand> LinkDetacher::deletion_of(const std::string& name) {
   ClientScope& client = session_.scope();
   const Vhost* vhost = name.empty() ? nullptr : client.catalog().find_vhost(client.vhost_name());
   const CatalogQueue* queue = vhost ? vhost->find_queue(name) : nullptr;
-  if (!queue) return;
-  submit_for({}, client.shard(),
-             PermittedCommand::end_of_life(
-                 {client.vhost_name(), name, queue->stored_id, deletion_reason::kLinkEnded}));
+  if (!queue) return std::nullopt;
+  return PermittedCommand::end_of_life(
+      {client.vhost_name(), name, queue->stored_id, deletion_reason::kLinkEnded});
 }
 
 }  // namespace coney

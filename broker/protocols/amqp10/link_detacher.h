@@ -3,10 +3,12 @@
 // live as long as a link. Lives in its session, and is used only on the connection's shard.
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "broker/access/rules/permitted_command.h"
 #include "broker/protocols/amqp10/amqp10_error.h"
 #include "broker/protocols/amqp10/attached_link.h"
 
@@ -31,6 +33,8 @@ class LinkDetacher {
 
  private:
   void remove(AttachedLink& link);
+  void answer_after_deletion(const std::string& queue, const amqp10::Detach& answer);
+  std::optional<PermittedCommand> deletion_of(const std::string& name);
 
   Amqp10Session& session_;
   std::vector<std::pair<std::uint32_t, Amqp10Error>> due_;  // By handle.
