@@ -36,7 +36,8 @@ GROUPS = [
     Group("MQTT, QoS 1", "./dev bench mqtt", "mqtt.json", "Mosquitto", "{}: {}: deliveries",
           {"fan-in-1": "100 publishers, one subscriber", "fan-out-1": "One publisher, 1,000 subscribers",
            "pairs": "500 pairs"}),
-    Group("Stream protocol, 1 KiB", f"./dev bench streams {WITH_ROOT}", "streams.json", "RabbitMQ", "{}, {}: messages",
+    Group("Stream protocol, 1 KiB", f"./dev bench streams {WITH_ROOT} --time 1 --gigabytes 1.5", "streams.json",
+          "RabbitMQ", "{}, {}: messages",
           {"one node, 1024 B: publish": "Publishing", "three nodes, 1024 B: publish": "Publishing on three nodes",
            "one node, 1024 B: read": "Reading"}),
 ]
