@@ -195,6 +195,14 @@ def temporary(*clients):
         expect(refused and refused.condition, "amqp:not-found")
 
 
+@across_nodes("a temporary queue whose link ends without a majority is deleted when the majority is back")
+def temporary_in_minority(first, _second, _third):
+    replies = first.temporary_queue()
+    with without(1, 2):
+        replies.detach()
+    until("the queue to be gone", lambda: refusal(lambda: first.sender(replies.address)))
+
+
 @across_nodes("the HTTP API of another node shows a connection's sessions and links, and closes it")
 def sessions(first, second, _third):
     name, http = led_by_first(first, "quorum"), Vhost(cluster.nodes[2]).http

@@ -20,11 +20,13 @@ void LinkDetacher::take(const amqp10::Detach& detach) {
   });
 }
 
-// A client that has the answer must not find the queue. JMS deletes a temporary queue in this way.
+// JMS deletes a temporary queue with a detach, and expects it to be gone. Without a majority, the
+// client gets its answer anyway, and the topology repeats the deletion later.
 void LinkDetacher::answer_after_deletion(const std::string& queue, const amqp10::Detach& answer) {
   std::optional<PermittedCommand> deletion = deletion_of(queue);
   if (!deletion) return session_.wire().send(answer);
-  const auto deleted = [this, answer](TopologyAnswer&) {
+  const auto deleted = [this, queue, answer](TopologyAnswer& done) {
+    if (done.error) delete_own_queue(queue);
     if (!session_.closing()) session_.wire().send(answer);
   };
   session_.scope().requests().ask_topology(std::move(*deletion), nullptr, deleted);
