@@ -1,6 +1,8 @@
 """Waits for conditions, and the time limits of all waits."""
 
 import os
+import signal
+import subprocess
 import time
 from collections.abc import Callable
 
@@ -17,3 +19,9 @@ def until(what: str, condition: Callable[[], object], pause: float = 0.02, patie
         if time.monotonic() > deadline:
             raise AssertionError(f"waited in vain for {what}")
         time.sleep(pause)
+
+
+def freeze(process: subprocess.Popen[bytes]) -> None:
+    """Stops a child until SIGCONT. Waits for all its threads, which can still answer just after the signal."""
+    process.send_signal(signal.SIGSTOP)
+    os.waitid(os.P_PID, process.pid, os.WSTOPPED | os.WEXITED | os.WNOWAIT)

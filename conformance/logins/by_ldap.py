@@ -1,11 +1,11 @@
 """The backend ldap, against Debian's slapd."""
 
 import functools
-import signal
 import socket
 
 from conformance.checks import check, expect
 from conformance.modules import SHARED
+from conformance.waiting import freeze
 
 from . import stage
 from .servers import Slapd, WebServer
@@ -149,7 +149,7 @@ def hanging():
     with stage.node(*settings(server.port), BY_PATTERN, "auth_ldap.timeout = 1000", outsiders) as node:
         with server:
             connection = node.connect("bob", "bob-password")
-            server.process.send_signal(signal.SIGSTOP)
+            freeze(server.process)
             expect([allows(connection, declare("q")), node.admits("bob", "bob-password"),
                     node.admits("guest", "guest")], [False, False, True])
             assert "no answer in time" in node.api("GET", "/coney/login/backends")[1][0]["last_error"]

@@ -19,7 +19,7 @@ from conformance.broker import free_port
 from conformance.checks import check, expect, run_all
 from conformance.nodes.joining import Peer, cluster_of, drain, nodes, publish
 from conformance.nodes.traffic import Traffic
-from conformance.waiting import PATIENCE, until
+from conformance.waiting import PATIENCE, freeze, until
 
 # Each backup lies beside the definitions that its node exported. Three queues got 40 messages, half of them before a
 # restart, and the first 5 were consumed.
@@ -127,7 +127,7 @@ def after_pause():
         with one.channel() as channel:
             channel.queue_declare("old", durable=True, arguments={"x-queue-type": "quorum"})
         publish(one, "old", b"a")
-        one.process.send_signal(signal.SIGSTOP)
+        freeze(one.process)
         try:
             publish(two, "old", b"b")
             with two.channel() as channel:

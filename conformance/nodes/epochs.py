@@ -1,7 +1,6 @@
 """A client that has been replaced has no further effect, and no number from a lost history hides a message."""
 
 import itertools
-import os
 import pathlib
 import signal
 import socket
@@ -19,6 +18,7 @@ from conformance.nodes.scene import EVERY_NODE, await_view, cluster, cut_off, ha
 from conformance.nodes.vhosts import across_nodes
 from conformance.streams import stage as streams
 from conformance.streams.frames import Code, Key, from_offset, numbers, string, table
+from conformance.waiting import freeze
 
 
 @across_nodes(streams.Place, "the late messages of a replaced publisher hide none of its successor's")
@@ -55,7 +55,7 @@ def two_rewinds(first, second, _third):
     client = second.connect()
     client.store("s", "reader", 100)
     expect(client.stored("s", "reader"), 100)
-    first.broker.process.send_signal(signal.SIGSTOP)
+    freeze(first.broker.process)
     try:
         client.store("s", "reader", 50)
         client.store("s", "reader", 20)
@@ -70,7 +70,7 @@ def rewind_after_timeout(first, *others):
     client.store("s", "reader", 100)
     expect(client.stored("s", "reader"), 100)
     for place in others:
-        place.broker.process.send_signal(signal.SIGSTOP)
+        freeze(place.broker.process)
     try:
         client.store("s", "reader", 50)
         client.store("s", "reader", 20)
@@ -161,7 +161,7 @@ def interrupted_connect(first, second, _third):
         for name, client in late.items():
             client.write(packets.connect(name, user=f"{first.vhost}:guest", password="guest", session_expiry=600))
             time.sleep(trial / 4000)  # The claims are to be at different steps.
-        process.send_signal(signal.SIGSTOP)
+        freeze(process)
         try:
             await_view({0, 2})
             for name in late:
@@ -183,9 +183,8 @@ def briefly_held_connect(first, *others):
         name, process = f"device-{number}", place.broker.process
         first.connect(name, **LASTING).subscribe(name).disconnect()
         place.connect(f"early-{number}")
-        process.send_signal(signal.SIGSTOP)
+        freeze(process)
         try:
-            os.waitid(os.P_PID, process.pid, os.WSTOPPED | os.WNOWAIT)
             late = place.dial()
             late.write(packets.connect(name, user=f"{first.vhost}:guest", password="guest"))
             time.sleep(0.15)  # CONNECTs within 0.1 s count as simultaneous.
@@ -221,7 +220,7 @@ def held_up_retained(*places):
     clients = [place.connect(f"client-{number}") for number, place in enumerate(places)]
     clients[0].publish("t", "first", retain=True)
     clients[2].publish("t", "old", retain=True)
-    cluster.nodes[0].process.send_signal(signal.SIGSTOP)
+    freeze(cluster.nodes[0].process)
     try:
         clients[1].publish("t", "new", retain=True)
     finally:
@@ -273,7 +272,7 @@ def retained_behind_connect(first, second, third):
     for client in (viewer, third.connect("neighbour"),
                    second.connect("device", will=Will("status", "offline", retain=True))):
         client.publish("status", "first", retain=True)
-    second.broker.process.send_signal(signal.SIGSTOP)
+    freeze(second.broker.process)
     try:
         new = third.dial()
         new.write(packets.connect("device", user=f"{first.vhost}:guest", password="guest"))
@@ -293,7 +292,7 @@ def retained_by_sleeper(first, second, third):
     for client in (viewer, old, third.connect("neighbour")):
         client.publish("status", "first", retain=True)
     viewer.subscribe("done")
-    second.broker.process.send_signal(signal.SIGSTOP)
+    freeze(second.broker.process)
     try:
         new = third.dial()
         new.write(packets.connect("device", user=f"{first.vhost}:guest", password="guest"))

@@ -5,7 +5,6 @@ import functools
 import json
 import pathlib
 import shutil
-import signal
 import sys
 
 import pika
@@ -14,7 +13,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
 from conformance.checks import check, expect, run_all
 from conformance.nodes.joining import cluster_of, drain, publish, start_together
-from conformance.waiting import PATIENCE, until
+from conformance.waiting import PATIENCE, freeze, until
 
 
 def declare(node, kind):
@@ -102,7 +101,7 @@ def failed_move():
         place(one, one)
         declare(one, "classic")
         publish(one, "q", b"first message")
-        three.process.send_signal(signal.SIGSTOP)
+        freeze(three.process)
         place(one, three)
         three.crash()
         forget(one, three, "--if-safe")
@@ -116,7 +115,7 @@ def unknown_holder():
         place(one, holder)
         declare(holder, "classic")
         publish(holder, "q", b"first message")
-        heir.process.send_signal(signal.SIGSTOP)
+        freeze(heir.process)
         place(one, heir)
         for node in (heir, holder):
             node.crash()

@@ -2,7 +2,6 @@
 
 import contextlib
 import json
-import os
 import pathlib
 import signal
 import sys
@@ -14,7 +13,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 
 from conformance.cluster import SIZE, Cluster
 from conformance.network import Network
-from conformance.waiting import until
+from conformance.waiting import freeze, until
 
 EVERY_NODE = frozenset(range(SIZE))
 PERSISTENT = pika.BasicProperties(delivery_mode=2)
@@ -84,9 +83,8 @@ def await_view(nodes):
 def paused(number):
     """The body runs as soon as the node stands still."""
     process = cluster.nodes[number].process
-    process.send_signal(signal.SIGSTOP)
+    freeze(process)
     try:
-        os.waitid(os.P_PID, process.pid, os.WSTOPPED | os.WNOWAIT)
         yield
     finally:
         process.send_signal(signal.SIGCONT)

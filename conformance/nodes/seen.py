@@ -14,6 +14,7 @@ from scene import channel_at, cluster, coneyctl, refusal, run, until, without
 from conformance.broker import SLOWDOWN, binary
 from conformance.checks import check, expect, run_all
 from conformance.replay import management
+from conformance.waiting import freeze
 
 ALL = range(len(cluster.nodes))
 NAMES = [cluster.name_of(number) for number in ALL]
@@ -169,7 +170,7 @@ def unreachable():
 
 @check("pages are answered while a node stands still")
 def still():
-    cluster.nodes[2].process.send_signal(signal.SIGSTOP)
+    freeze(cluster.nodes[2].process)
     try:
         expect(["mem_used" in row for row in get(0, "nodes")], [True, True, False])
     finally:

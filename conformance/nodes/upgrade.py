@@ -40,6 +40,7 @@ from conformance.nodes.scene import (
 from conformance.nodes.traffic import Traffic
 from conformance.streams import client as streams
 from conformance.streams.frames import Code, amqp_data
+from conformance.waiting import freeze
 
 QUORUM, STREAM = {"x-queue-type": "quorum"}, {"x-queue-type": "stream"}
 PLAIN = [b"%d" % number for number in range(100)]
@@ -219,7 +220,7 @@ def publish_burst(number, publishers):
 
     (about / "clear_refs").write_text("5")  # This resets the peak.
     before = peak_megabytes()
-    process.send_signal(signal.SIGSTOP)  # The node then finds all messages in its sockets.
+    freeze(process)  # The node then finds all messages in its sockets.
     try:
         for publisher in publishers * 16:
             publisher.basic_publish("amq.fanout", "", bytes(4000))

@@ -8,6 +8,7 @@ import socket
 
 from conformance import targets
 from conformance.checks import check, expect
+from conformance.waiting import freeze
 from conformance.wire.client import until
 from conformance.wire.scene import QUORUM, STREAM
 
@@ -198,7 +199,7 @@ def silence():
         shovel(s, source := s.queue(), destination := there.queue(),
                dest_uri=f"{there.target.uri()}?idle_time_out=1000")
         s.row("shovels", name=source, state="running")
-        there.target.own.process.send_signal(signal.SIGSTOP)
+        freeze(there.target.own.process)
         try:
             s.publish(source, b"1")
             wait_for_reason(s, source, "missed heartbeats")
