@@ -17,8 +17,12 @@ constexpr Load kBystanders{.groups = 3, .qos = 1, .window = 1};
 constexpr double kPublishInterval = 0.005;  // Seconds, as is the next value.
 constexpr double kWatchStep = 0.5;
 constexpr std::uint64_t kWatchTurn = 1'000'000;
-// The broker is at rest if it uses at most so many cores more than before the crowd came.
+// The broker is at rest if it uses at most so many cores more than the bystanders' messages cost.
 constexpr double kRestMargin = 0.1;
+// The cost of such a message is the mean of so many, however long a busy machine takes for them.
+constexpr std::uint64_t kMessagesForCost = 300;
+// The cost may grow by this factor when the load of the machine changes.
+constexpr double kCostMargin = 1.5;
 constexpr std::size_t kGreetingsUnderWay = 500;
 
 std::string topic_of(std::size_t member) {
@@ -32,7 +36,7 @@ class Crowd {
     greeter_ = clients_.add({});
     clients_.connect_all();
     watch();  // The first messages may make the broker set things up.
-    resting_cores_ = watch();
+    cpu_per_message_ = measure_message_cost() * kCostMargin;
   }
 
   void arrive(Report& report) {
@@ -96,20 +100,30 @@ class Crowd {
     clients_.turn(timeout_ns);
   }
 
-  // Lets the bystanders publish for one step, and returns the cores that the broker used.
+  double measure_message_cost() {
+    const Sample before = Sample::of(target_);
+    const std::uint64_t earlier = bystanders_.deliveries();
+    while (bystanders_.deliveries() < earlier + kMessagesForCost) watch();
+    const auto messages = static_cast<double>(bystanders_.deliveries() - earlier);
+    return (Sample::of(target_) - before).broker_cpu / messages;
+  }
+
+  // Lets the bystanders publish for one step. Returns the broker's cores for other work.
   double watch() {
     const Sample before = Sample::of(target_);
+    const std::uint64_t earlier = bystanders_.deliveries();
     while (now_seconds() < before.time + kWatchStep) serve_bystanders(kWatchTurn);
     bystanders_.drain();
     const Sample used = Sample::of(target_) - before;
-    return used.broker_cpu / used.time;
+    const auto messages = static_cast<double>(bystanders_.deliveries() - earlier);
+    return (used.broker_cpu - messages * cpu_per_message_) / used.time;
   }
 
   // One quiet step is not enough, because the broker may have waited for its disk.
   void watch_until_rest() {
     const double deadline = now_seconds() + target_.timeout_seconds;
     for (int quiet_steps = 0; quiet_steps < 2;) {
-      quiet_steps = watch() <= resting_cores_ + kRestMargin ? quiet_steps + 1 : 0;
+      quiet_steps = watch() <= kRestMargin ? quiet_steps + 1 : 0;
       if (quiet_steps == 0 && now_seconds() > deadline) {
         throw Failure("the broker is still busy after {} s", target_.timeout_seconds);
       }
@@ -123,7 +137,7 @@ class Crowd {
   Clients::Id greeter_ = 0;
   std::vector<Clients::Id> members_;
   std::size_t greeted_ = 0;
-  double resting_cores_ = 0;
+  double cpu_per_message_ = 0;  // The most seconds that a bystander's message takes the broker.
   double next_publish_ = 0;
 };
 
