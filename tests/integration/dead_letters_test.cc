@@ -1,5 +1,6 @@
 // Dead letters as clients see them, on two shards, over restarts and over kill -9.
 
+#include <algorithm>
 #include <chrono>
 #include <set>
 
@@ -184,6 +185,9 @@ TEST_P(DeadLetters, ThatMustArriveGoWhereThereIsRoom) {
     if (auto got = client_->get("full", true)) taken += got->body;
     return taken.size() == 4;
   });
+  ASSERT_EQ(taken.size(), 4u);
+  // Each refused letter has its own timer, so any of them may be the first to find room.
+  std::sort(taken.begin() + 1, taken.end());
   EXPECT_EQ(taken, "abcd");
   // Nothing comes twice to the queue that had it already.
   EXPECT_EQ(drain("open"), "abcd");
