@@ -24,4 +24,6 @@ def until(what: str, condition: Callable[[], object], pause: float = 0.02, patie
 def freeze(process: subprocess.Popen[bytes]) -> None:
     """Stops a child until SIGCONT. Waits for all its threads, which can still answer just after the signal."""
     process.send_signal(signal.SIGSTOP)
-    os.waitid(os.P_PID, process.pid, os.WSTOPPED | os.WEXITED | os.WNOWAIT)
+    assert process.returncode is None, f"process {process.pid} has ended with {process.returncode}"
+    change = os.waitid(os.P_PID, process.pid, os.WSTOPPED | os.WEXITED | os.WNOWAIT)
+    assert change and change.si_code == os.CLD_STOPPED, f"process {process.pid} has ended with {process.wait()}"
