@@ -20,9 +20,10 @@ function listen(...address) {
 
 // Below those that the system gives to outgoing connections, which may take it meanwhile. A listener
 // on an address that no broker uses keeps other tests from choosing the port while this process lives.
+// The conformance suites reserve their ports in another way, so they have another range.
 export async function freePort() {
   for (;;) {
-    const port = 17_000 + Math.floor(Math.random() * 8_000);
+    const port = 26_000 + Math.floor(Math.random() * 6_000);
     const reservation = await listen(port, '127.0.0.254');
     reservation?.unref();
     const server = reservation && await listen(port, '127.0.0.1');
