@@ -218,8 +218,10 @@ def silent_viewer(first, second, _third):
 @across_nodes(Place, "a retained message that waits for a leader replaces one that was acknowledged before it")
 def held_up_retained(*places):
     clients = [place.connect(f"client-{number}") for number, place in enumerate(places)]
-    clients[0].publish("t", "first", retain=True)
-    clients[2].publish("t", "old", retain=True)
+    # The first message makes node 0 the leader. With the second, node 1 learns that leader's clock, without which it
+    # cannot tell the order, and disconnects its client.
+    for client, text in zip(clients, ("first", "second", "old"), strict=True):
+        client.publish("t", text, retain=True)
     freeze(cluster.nodes[0].process)
     try:
         clients[1].publish("t", "new", retain=True)

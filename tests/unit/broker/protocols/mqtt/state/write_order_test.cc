@@ -125,6 +125,38 @@ TEST_F(WriteOrders, AHeldUpWriteYieldsToALaterOneThatIsStored) {
   EXPECT_TRUE(early.order.is_overtaken);
 }
 
+TEST_F(WriteOrders, AHeldUpWriteBeforeTheFirstReadingYieldsOnlyToALaterOne) {
+  for (const bool is_rival_later : {false, true}) {
+    Node unread;
+    const std::uint64_t began_at = is_rival_later ? now_ : now_ + 1000;
+    Write held{unread, "held", unread.order.begin(began_at, 0, false)};
+    now_ += 500;
+    Write rival = begin(nodes_[1], "rival");
+    stamp_and_store(rival);
+    now_ += 2000;
+    elect(leaders_origin_ - 1);
+    mark();
+    stamp_and_store(held);
+    EXPECT_EQ(value(), is_rival_later ? "rival" : "held");
+    EXPECT_EQ(held.order.is_overtaken, is_rival_later);
+    elect(leaders_origin_ + 1);
+  }
+}
+
+// The node has last looked before the log had a leader.
+TEST_F(WriteOrders, AHeldUpWriteIsNotAcknowledgedIfItsNodeNeverReadTheRivalsClock) {
+  Node idle;
+  Write rival = begin(nodes_[1], "rival");
+  stamp_and_store(rival);
+  Write held = begin(idle, "held");
+  now_ += 2000;
+  elect(9'000'000);
+  mark();
+  stamp_and_store(held);
+  EXPECT_EQ(value(), "rival");
+  EXPECT_TRUE(held.order.is_overtaken);
+}
+
 TEST_F(WriteOrders, AHeldUpWriteDoesNotYieldWhereItsNodesEarlierWriteHasWon) {
   for (const bool is_stored_first : {true, false}) {
     Write first{nodes_[0], "first", nodes_[0].order.begin(now_, 0, true)};
