@@ -243,6 +243,19 @@ def late_retained(first, second, _third):
     expect(new.subscribe("t").texts(1), ["new"])
 
 
+@across_nodes(Place, "a retained message that has waited at a node since its first CONNECT does not replace a later one")
+def first_late_retained(first, second, _third):
+    new = first.connect("new")
+    new.publish("t", "first", retain=True)
+    old = second.connect("old")
+    with paused(1):  # The node has not read the retained messages yet.
+        old.send("t", "stale", retain=True)
+        time.sleep(1.7)  # After such a stall, a client's input waits for a check of its session. The links hold.
+        new.publish("t", "new", retain=True)
+    old.end()
+    expect(new.subscribe("t").texts(1), ["new"])
+
+
 def leave(client):
     """Sends DISCONNECT without waiting for the node."""
     client.write(b"\xe0\0")

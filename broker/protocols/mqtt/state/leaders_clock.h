@@ -22,9 +22,9 @@ class LeadersClock {
       return static_cast<std::uint16_t>(stamp) == clock;
     }
     // The stamp is of the same clock, and of an earlier or nearly the same time.
-    bool follows(std::uint64_t stamp) const {
-      return shares_clock(stamp) && stamp >> 16 <= earliest + kTolerance;
-    }
+    bool follows(std::uint64_t stamp) const { return shares_clock(stamp) && !may_precede(stamp); }
+    // The stamp may show a later time, by any leader's clock.
+    bool may_precede(std::uint64_t stamp) const { return stamp >> 16 > earliest + kTolerance; }
     // The stamp shows a later time, by any leader's clock.
     bool precedes(std::uint64_t stamp) const { return stamp >> 16 > latest; }
   };

@@ -20,7 +20,9 @@ WriteOrder::Write WriteOrder::begin(std::uint64_t now, std::uint64_t waited,
   return write;
 }
 
-QueuePosition WriteOrder::end_at(std::uint64_t time) const {
+// Returns nullopt for a time before the first reading, which has found values of any age.
+std::optional<QueuePosition> WriteOrder::end_at(std::uint64_t time) const {
+  if (time < first_read_at_ && earlier_ends_.front().first == first_read_at_) return std::nullopt;
   QueuePosition known = earlier_ends_.front().second;
   for (const auto& [ticked_at, end] : earlier_ends_) {
     if (ticked_at <= time) known = end;
@@ -64,7 +66,7 @@ bool WriteOrder::is_overtaken(const Write& write, const KeyedIndex::Entry& rival
   const bool is_news =
       write.known_end
           ? rival.position >= *write.known_end && rival.version.epoch >= write.known_epoch
-          : clock_.read(write.since).precedes(nonce) && !clock_.read(now).precedes(nonce);
+          : clock_.read(write.since).may_precede(nonce) && !clock_.read(now).precedes(nonce);
   return (write.is_late || now >= write.since + kWriteHeldUp) && is_news &&
          may_be_later(rival.version, write);
 }
@@ -103,7 +105,10 @@ KeyVersion WriteOrder::above(KeyVersion rival, KeyVersion own) const {
 
 void WriteOrder::note_reading(std::uint64_t now, bool is_first) {
   // What the first reading finds may have any age, so it is no news to a later write.
-  if (is_first) earlier_ends_.fill({now, index_.end()});
+  if (is_first) {
+    first_read_at_ = now;
+    earlier_ends_.fill({now, index_.end()});
+  }
   epoch_ = std::min(epoch_, index_.end());
   std::erase_if(raised_stamps_,
                 [this](const auto& each) { return each.second.end > index_.end(); });

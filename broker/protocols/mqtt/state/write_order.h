@@ -62,7 +62,7 @@ class WriteOrder {
     QueuePosition end = 0;
   };
 
-  QueuePosition end_at(std::uint64_t time) const;
+  std::optional<QueuePosition> end_at(std::uint64_t time) const;
   bool is_overtaken(const Write& write, const KeyedIndex::Entry& rival, std::uint64_t now) const;
   bool has_replaced(std::string_view key, KeyVersion rival) const;
   bool may_be_later(KeyVersion rival, const Write& write) const;
@@ -71,7 +71,7 @@ class WriteOrder {
 
   const KeyedIndex& index_;
   const LeadersClock& clock_;
-  std::uint64_t epoch_ = 0;
+  std::uint64_t epoch_ = 0, first_read_at_ = 0;
   KeyVersion last_stamp_;
   // The time and the log's end at the last ticks, and the stamps by the clock since. Both ascend.
   std::array<std::pair<std::uint64_t, QueuePosition>, 32> earlier_ends_{};

@@ -56,9 +56,14 @@ class Retainer {
 
   // A write waits at a paused node while another client replaces it. Then a clock may be set.
   void write_across_pause(Node& node) {
-    MqttClient early(node, reader_), late(other_node(world_, dice_, node), writer_);
-    early.on_answer = late.on_answer = std::bind_front(&Retainer::take_answer, this);
-    if (!write_first_topic(early, 3s) || node.is_claimed) return;
+    MqttClient late(other_node(world_, dice_, node), writer_);
+    late.on_answer = std::bind_front(&Retainer::take_answer, this);
+    // Without a write of its own, the node may not have read any retained message yet.
+    const bool is_first_write = dice_.one_in(2);
+    if (is_first_write && !write_first_topic(late, 3s)) return;
+    MqttClient early(node, reader_);
+    early.on_answer = late.on_answer;
+    if ((!is_first_write && !write_first_topic(early, 3s)) || node.is_claimed) return;
     const Disturbance disturbance(world_);
     std::optional<Pause> pause(std::in_place, world_, node);
     early.on_answer = [](const mqtt::Publish&, bool) {};

@@ -143,6 +143,34 @@ TEST_F(WriteOrders, AHeldUpWriteBeforeTheFirstReadingYieldsOnlyToALaterOne) {
   }
 }
 
+TEST_F(WriteOrders, AWriteThatCameBeforeTheFirstReadingYieldsToALaterOneInThatReading) {
+  for (const std::uint64_t waited : {1500U, 2500U}) {
+    Write rival = begin(nodes_[1], "rival");
+    stamp_and_store(rival);
+    now_ += 1500;
+    Node paused;
+    read(paused);
+    paused.order.note_reading(now_, true);
+    Write held{paused, "held", paused.order.begin(now_, waited, true)};
+    stamp_and_store(held);
+    EXPECT_EQ(value(), waited > 2000 ? "rival" : "held");
+    now_ += 5000;
+  }
+}
+
+// Twenty seconds back, the node knows the leader's clock only to some 600 ms.
+TEST_F(WriteOrders, AWriteLongBeforeTheFirstReadingYieldsIfTheOrderIsUnknown) {
+  Node unread;
+  Write held{unread, "held", unread.order.begin(now_, 0, false)};
+  now_ += 300;
+  Write rival = begin(nodes_[1], "rival");
+  stamp_and_store(rival);
+  now_ += 20'000;
+  stamp_and_store(held);
+  EXPECT_EQ(value(), "rival");
+  EXPECT_TRUE(held.order.is_overtaken);
+}
+
 // The node has last looked before the log had a leader.
 TEST_F(WriteOrders, AHeldUpWriteIsNotAcknowledgedIfItsNodeNeverReadTheRivalsClock) {
   Node idle;
