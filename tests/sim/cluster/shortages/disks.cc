@@ -201,8 +201,12 @@ void publish_towards_limit(World& world, Dice& dice, Node& node, Node& leader,
 }
 
 void fill_disk_of_follower(World& world, Dice& dice) {
-  Node& node = pick(dice, world.nodes);
-  publish_towards_limit(world, dice, node, other_node(world, dice, node), 6 << 20);
+  Node &node = pick(dice, world.nodes), &leader = other_node(world, dice, node);
+  // A node looks at its disk every 25 ms. If the alarm ends, a copy without a delay can write more
+  // than this small limit in that time. With the delay, it gets one part of 1 MiB.
+  Delays delays;
+  delays.add(node, leader, 25ms);
+  publish_towards_limit(world, dice, node, leader, 6 << 20);
 }
 
 void fill_disk_without_limit(World& world, Dice& dice) {
