@@ -243,7 +243,7 @@ def late_retained(first, second, _third):
     expect(new.subscribe("t").texts(1), ["new"])
 
 
-@across_nodes(Place, "a retained message that has waited at a node since its first CONNECT does not replace a later one")
+@across_nodes(Place, "a retained message that has waited since a node's first CONNECT does not replace a later one")
 def first_late_retained(first, second, _third):
     new = first.connect("new")
     new.publish("t", "first", retain=True)

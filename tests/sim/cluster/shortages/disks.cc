@@ -8,6 +8,7 @@
 #include "tests/sim/cluster/publisher.h"
 #include "tests/sim/cluster/setup.h"
 #include "tests/sim/cluster/shortages/shortage.h"
+#include "tests/sim/cluster/shortages/stage.h"
 
 namespace coney::sim::cluster {
 namespace {
