@@ -341,9 +341,10 @@ void MqttPublisher::answer(const Unanswered& message) {
   }
   if (std::exchange(owes_answer_, true)) return;
   session_.scope().shard().run_after(kUntilClosed, session_.later<>([this] {
-    session_.connection().disconnect(mqtt::Reason::kQuotaExceeded,
-                                     "a subscriber's queue has refused a message: look for a queue "
-                                     "that is down, or full with x-overflow reject-publish");
+    session_.connection().disconnect(
+        mqtt::Reason::kQuotaExceeded,
+        "a message was refused: look for a subscriber's queue that is down or full with "
+        "x-overflow reject-publish, or for a loss of contact with the cluster's metadata leader");
   }));
 }
 
