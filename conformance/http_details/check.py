@@ -1,5 +1,10 @@
 """Details of the HTTP API that client suites rely on, and that no recorded request shows. Prints TAP."""
 
+import base64
+import contextlib
+import ctypes
+import http.client
+import os
 import pathlib
 import sys
 
@@ -91,6 +96,52 @@ def fixed_lists():
         expect(target.http("GET", "extensions"), [{"javascript": "dispatcher.js"}])
         for kind in ("connections", "publishers", "consumers"):
             expect((target.http("GET", "stream", kind), target.http("GET", "stream", kind, "/")), ([], []))
+
+
+@contextlib.contextmanager
+def paused_thread(pid, name):
+    """Pauses one thread of a child process. A signal would pause all of them."""
+    seize, interrupt, detach, any_kind_of_child = 0x4206, 0x4207, 17, 0x40000000
+    (thread,) = [int(task.name) for task in pathlib.Path(f"/proc/{pid}/task").iterdir()
+                 if (task / "comm").read_text().strip() == name]
+
+    def ptrace(request):
+        if ctypes.CDLL(None, use_errno=True).ptrace(request, thread, None, None) != 0:
+            raise OSError(ctypes.get_errno(), "ptrace has failed")
+
+    ptrace(seize)
+    ptrace(interrupt)
+    os.waitpid(thread, any_kind_of_child)
+    try:
+        yield
+    finally:
+        ptrace(detach)
+
+
+@check("a request sees the last declaration and deletion of an AMQP client, also if the management is far behind")
+def behind():
+    login = {"authorization": "Basic " + base64.b64encode(b"guest:guest").decode()}
+
+    def status(connection):
+        with connection.getresponse() as answer:
+            answer.read()
+            return answer.status
+
+    with targets.coney() as target, Scene(target) as s, contextlib.ExitStack() as closing:
+        old, readers = s.queue(), {}
+        for name in (old, "new"):
+            readers[name] = http.client.HTTPConnection(target.host, target.own.management_port, timeout=60)
+            closing.callback(readers[name].close)
+            readers[name].request("GET", f"/api/queues/%2F/{name}", headers=login)
+        expect([status(reader) for reader in readers.values()], [200, 404])
+        with paused_thread(target.own.process.pid, "management"):
+            for number in range(6000):
+                s.queue(queue=f"backlog-{number}", durable=False, exclusive=True)
+            s.call("queue.delete", queue=old)
+            s.queue(queue="new")
+            for name, reader in readers.items():
+                reader.request("GET", f"/api/queues/%2F/{name}", headers=login)
+        expect([status(reader) for reader in readers.values()], [404, 200])
 
 
 if __name__ == "__main__":

@@ -4,6 +4,7 @@
 #include <signal.h>
 #include <unistd.h>
 
+#include <atomic>
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
@@ -88,6 +89,9 @@ class MetricsServices final : public Services {
   std::shared_ptr<VhostMeter> meter_of(const std::string& vhost) const override {
     return services_.meter_of(vhost);
   }
+  void await_directory(std::function<void()> then) override {
+    services_.await_directory(std::move(then));
+  }
   void submit(TopologyCommand, Then) override {}  // none of them changes anything
 
  private:
@@ -112,6 +116,7 @@ class Management final : public ServerExtension, private Services, private NodeL
   std::string_view name() const override { return "management"; }
 
   void apply(const CatalogUpdatePtr& update) override {
+    ++waiting_updates_;
     mailbox_->post_steps(
         [this, update, done = std::size_t{0}]() mutable { return take(*update, done); });
   }
@@ -235,6 +240,7 @@ class Management final : public ServerExtension, private Services, private NodeL
   std::uint64_t connection_count() const override;
   const Statistics& statistics() const override { return statistics_; }
   void refresh_statistics(std::function<void()> then) override;
+  void await_directory(std::function<void()> then) override;
   void close_connection(ConnectionId id, std::string reason) override {
     server_->close_connection(id, std::move(reason));
   }
@@ -266,6 +272,7 @@ class Management final : public ServerExtension, private Services, private NodeL
   std::unique_ptr<asio::io_context> io_;
   std::shared_ptr<Mailbox> mailbox_;
   Directory directory_;
+  std::atomic<std::size_t> waiting_updates_ = 0;  // They are in the mailbox, not in the directory.
   EventFeed events_;
   LogFeed log_feed_{log::tail()};
   std::vector<ActiveListener> own_listeners_;
@@ -466,7 +473,10 @@ void Management::watch_certificates() {
 // A step: an import has hundreds of thousands of them.
 // `done`: how many. False: all are.
 bool Management::take(const CatalogUpdate& update, std::size_t& done) {
-  if (done == 0) directory_.apply(update);
+  if (done == 0) {
+    directory_.apply(update);
+    --waiting_updates_;
+  }
   const Changes& changes = update.changes;
   const auto step = std::span(changes).subspan(done).first(std::min(kStep, changes.size() - done));
   events_.publish(step);
@@ -474,6 +484,11 @@ bool Management::take(const CatalogUpdate& update, std::size_t& done) {
   if (done != changes.size()) return true;
   live_feed_.changed();
   return false;
+}
+
+// Requests get their turns between those of the mailbox, so they can overtake its updates.
+void Management::await_directory(std::function<void()> then) {
+  waiting_updates_ == 0 ? then() : mailbox_->post(std::move(then));
 }
 
 // ---- the log ----

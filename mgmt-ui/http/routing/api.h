@@ -36,7 +36,8 @@ class Api {
     }
   };
   // Route, method, login, tags and vhost. `head`: all but path, query and body.
-  // `then` is called at once, unless a login backend's server has to be asked.
+  // `then` is called at once, unless the directory is behind or a login backend's server has to be
+  // asked.
   using Admission = std::variant<Answer, Admitted>;
   void admit(Request head, const std::function<void(Admission)>& then);
   void carry_out(Admitted admitted, Respond respond);
@@ -56,6 +57,7 @@ class Api {
   const RouteTable& routes() const { return routes_; }
 
  private:
+  void admit_now(Request head, const std::function<void(Admission)>& then);
   std::shared_ptr<Call> make_call(const Route& route, Request request, Caller caller);
   void check_login(const Operation& operation, Call& call, const ThenLogin& then);
   void get_other(const Call& call, std::string target, const Respond& then);

@@ -70,6 +70,9 @@ class Services {
   virtual void submit_for(const ActorPtr& /*actor*/, TopologyCommand command, Then then) {
     submit(std::move(command), std::move(then));
   }
+  // Calls `then` on the management's thread, once the directory has every change that this node
+  // has made until now.
+  virtual void await_directory(std::function<void()> then) { then(); }
   // Does `work`, which uses what is its own alone, elsewhere and one after the other; then calls
   // `then` on the management's thread. False: it has thrown.
   virtual void calculate(std::function<void()> work, std::function<void(bool done)> then);
