@@ -120,13 +120,7 @@ Api::Api(const Directory& directory, Services& services, RouteTable routes, Now 
       snapshots_(directory, services),
       now_(now) {}
 
-// The caller may just have declared or deleted something with another protocol.
 void Api::admit(Request head, const std::function<void(Admission)>& then) {
-  services_.await_directory(
-      [this, head = std::move(head), then]() mutable { admit_now(std::move(head), then); });
-}
-
-void Api::admit_now(Request head, const std::function<void(Admission)>& then) {
   if (!parse_target(head)) {
     Answer answer = empty_answer(400);
     answer.close = true;

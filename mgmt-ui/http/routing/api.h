@@ -24,6 +24,10 @@ class Api {
   Api(const Directory& directory, Services& services, RouteTable routes,
       Now now = std::chrono::steady_clock::now);
 
+  // A client's request begins with this, because the client may just have created or deleted
+  // something with another protocol. admit() does not wait: the live feed measures what it takes.
+  void await_directory(std::function<void()> then) { services_.await_directory(std::move(then)); }
+
   struct Admitted {
     std::shared_ptr<Call> call;
     const Operation* operation;
@@ -36,8 +40,7 @@ class Api {
     }
   };
   // Route, method, login, tags and vhost. `head`: all but path, query and body.
-  // `then` is called at once, unless the directory is behind or a login backend's server has to be
-  // asked.
+  // `then` is called at once, unless a login backend's server has to be asked.
   using Admission = std::variant<Answer, Admitted>;
   void admit(Request head, const std::function<void(Admission)>& then);
   void carry_out(Admitted admitted, Respond respond);
@@ -57,7 +60,6 @@ class Api {
   const RouteTable& routes() const { return routes_; }
 
  private:
-  void admit_now(Request head, const std::function<void(Admission)>& then);
   std::shared_ptr<Call> make_call(const Route& route, Request request, Caller caller);
   void check_login(const Operation& operation, Call& call, const ThenLogin& then);
   void get_other(const Call& call, std::string target, const Respond& then);

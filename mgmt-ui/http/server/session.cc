@@ -211,7 +211,9 @@ asio::awaitable<T> Session::result_of(Start start) {
 }
 
 asio::awaitable<Api::Admission> Session::admit(Request head) {
-  auto start = [this, &head](auto then) { api_.admit(std::move(head), then); };
+  auto start = [this, &head](auto then) {
+    api_.await_directory([this, &head, then] { api_.admit(std::move(head), then); });
+  };
   co_return co_await result_of<Api::Admission>(start);
 }
 

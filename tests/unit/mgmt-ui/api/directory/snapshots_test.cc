@@ -92,5 +92,14 @@ TEST_F(SnapshotsTest, WhatHasChangedOrIsNotAskedForIsLetGo) {
   }));
 }
 
+class LateDirectoryTest : public ApiTest {
+  void await_directory(std::function<void()> /*then*/) override {}
+};
+
+// The live feed limits its share of the thread by the time that its calls take.
+TEST_F(LateDirectoryTest, AViewIsAnsweredAtOnceWhileTheDirectoryIsBehind) {
+  EXPECT_EQ(get("/api/queues").status, 200u);
+}
+
 }  // namespace
 }  // namespace coney::management
