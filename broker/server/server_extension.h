@@ -23,6 +23,9 @@ class ServerExtension {
   // Of its step of the start-up; lives as long as the extension.
   virtual std::string_view name() const = 0;
 
+  // Precedes each apply(), on the same thread. The shards get the update between the two calls, and
+  // may show it to their clients at once.
+  virtual void expect_update() {}
   // All that changes in the topology, in order, from what is loaded at the start on. Called by the
   // main thread before start(), by the topology thread afterwards; must not wait. Who submitted the
   // command is answered after this.

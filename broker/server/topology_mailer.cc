@@ -11,6 +11,7 @@ void TopologyMailer::publish(const CatalogUpdatePtr& update) {
   const std::vector<Shard*>& shards = context_.shards;
   const auto concerned = concerned_shards(published_, update->changes, shards.size());
   published_ = update->catalog;
+  for (const auto& extension : extensions_) extension->expect_update();
   for (std::size_t n = 0; n != shards.size(); ++n) {
     if (concerned[n]) send(shards[n]->id(), ChangesMail{update});
   }

@@ -4,7 +4,6 @@
 #include <signal.h>
 #include <unistd.h>
 
-#include <atomic>
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
@@ -33,6 +32,7 @@
 #include "broker/shard/transfer.h"
 #include "broker/topology/topology.h"
 #include "mgmt-ui/base/work/mailbox.h"
+#include "mgmt-ui/base/work/pending_updates.h"
 #include "mgmt-ui/base/work/worker.h"
 #include "mgmt-ui/features/findings/outages.h"
 #include "mgmt-ui/features/findings/stream_watch.h"
@@ -115,8 +115,8 @@ class Management final : public ServerExtension, private Services, private NodeL
 
   std::string_view name() const override { return "management"; }
 
+  void expect_update() override { pending_updates_.announce(); }
   void apply(const CatalogUpdatePtr& update) override {
-    ++waiting_updates_;
     mailbox_->post_steps(
         [this, update, done = std::size_t{0}]() mutable { return take(*update, done); });
   }
@@ -272,7 +272,7 @@ class Management final : public ServerExtension, private Services, private NodeL
   std::unique_ptr<asio::io_context> io_;
   std::shared_ptr<Mailbox> mailbox_;
   Directory directory_;
-  std::atomic<std::size_t> waiting_updates_ = 0;  // They are in the mailbox, not in the directory.
+  PendingUpdates pending_updates_;  // The shards may have them, but the directory does not.
   EventFeed events_;
   LogFeed log_feed_{log::tail()};
   std::vector<ActiveListener> own_listeners_;
@@ -376,6 +376,7 @@ void Management::stop() {
   recorder_.reset();
   stream_watch_.stop();
   mailbox_->clear();
+  pending_updates_.clear();
   others_.reset();
   api_.stop();
   metrics_.stop();
@@ -475,7 +476,7 @@ void Management::watch_certificates() {
 bool Management::take(const CatalogUpdate& update, std::size_t& done) {
   if (done == 0) {
     directory_.apply(update);
-    --waiting_updates_;
+    pending_updates_.applied();
   }
   const Changes& changes = update.changes;
   const auto step = std::span(changes).subspan(done).first(std::min(kStep, changes.size() - done));
@@ -488,7 +489,7 @@ bool Management::take(const CatalogUpdate& update, std::size_t& done) {
 
 // Requests get their turns between those of the mailbox, so they can overtake its updates.
 void Management::await_directory(std::function<void()> then) {
-  waiting_updates_ == 0 ? then() : mailbox_->post(std::move(then));
+  pending_updates_.await(std::move(then));
 }
 
 // ---- the log ----
