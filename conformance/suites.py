@@ -9,7 +9,6 @@ The checks also get the port of each of the suite's `listeners`, in variables su
 import dataclasses
 import os
 import shutil
-import sysconfig
 
 from .unpacked import MOSQUITTO_SOURCES, PROMETHEUS, RABBITMQ, RUBY_STOMP_SOURCES, SLAPD
 
@@ -21,7 +20,7 @@ class Suite:
     check: tuple                 # commands, each a tuple of words
     install: tuple = ()
     pins: tuple = ()             # files whose change asks for a new install
-    needs: tuple = ()            # programs or paths, with the Debian package that has them: "mvn:maven"
+    needs: tuple = ()            # programs or paths, with the Debian package or the toolchain that has them: "mvn:maven"
     environment: tuple = ()      # (name, value) pairs
     patience: int = 400          # seconds for one check command
     own_brokers: bool = False    # its checks start brokers themselves, with no AMQP_URL
@@ -61,10 +60,8 @@ INSTALL_NODE = (("cp", "package.json", "package-lock.json", "{cache}/"),
 INSTALL_MAVEN = ("mvn", "--quiet", "--batch-mode", "-Dmaven.repo.local={cache}/m2", "dependency:copy-dependencies",
                  "-DoutputDirectory={cache}/lib")
 NEEDS_ISOLATION = ("ip:iproute2", "unshare:util-linux")
-NEEDS_JAVA = ("java:default-jdk-headless", "javac:default-jdk-headless", "mvn:maven")
-NEEDS_TO_BUILD_PROTON = ("python3:python3-venv", "gcc:build-essential", "pkg-config:pkgconf",
-                         "/usr/include/openssl/ssl.h:libssl-dev",
-                         f"{sysconfig.get_config_var('INCLUDEPY')}/Python.h:python3-dev")
+NEEDS_JAVA = ("java:openjdk", "javac:openjdk", "mvn:maven")
+NEEDS_TO_BUILD_PROTON = ("gcc:build-essential", "pkg-config:pkgconf", "/usr/include/openssl/ssl.h:libssl-dev")
 _GO_OF_TESTS = (("GOMODCACHE", "{cache}/../go/mod"), ("GOCACHE", "{cache}/../go/build"), *_GO[2:])
 _JAVA_TUTORIAL = ((("java", "-XX:TieredStopAtLevel=1", "-cp", "{cache}/classes:{cache}/lib/*", "Check"),),
                   (INSTALL_MAVEN, ("../java/compile", "{cache}", "../amqp10/Tap.java")),
@@ -85,7 +82,7 @@ def _scripts(names):
 
 SUITES = (
     Suite("specification", "the rules that the wire suite cites, against the specification's XML",
-          (("python3", "check.py"),), INSTALL_NODE, ("package.json", "package-lock.json"), ("npm:npm",),
+          (("python3", "check.py"),), INSTALL_NODE, ("package.json", "package-lock.json"), ("npm:nodejs",),
           own_brokers=True),
     Suite("coneyctl", "the command line tool over the local socket", (("python3", "check.py"),),
           own_brokers=True),
@@ -95,22 +92,21 @@ SUITES = (
     Suite("production", "revocation lists, the trust store, rules for passwords, log rotation and syslog",
           (("python3", "check.py"),), own_brokers=True),
     Suite("transports", "the listeners of MQTT and STOMP: TLS, WebSockets and the PROXY protocol",
-          ((*PYTHON, "check.py"),), INSTALL_PYTHON, ("requirements.txt",), ("python3:python3-venv",), own_brokers=True),
+          ((*PYTHON, "check.py"),), INSTALL_PYTHON, ("requirements.txt",), own_brokers=True),
     Suite("rabbitmqadmin", "RabbitMQ's rabbitmqadmin against the HTTP API", (("python3", "check.py"),),
           servers=(RABBITMQ,), own_brokers=True),
     Suite("ansible", "Ansible's modules for RabbitMQ, each run twice", ((*PYTHON, "check.py"),),
-          (INSTALL_PYTHON[0], (*INSTALL_PYTHON[1], "--no-compile")), ("requirements.txt",), ("python3:python3-venv",),
+          (INSTALL_PYTHON[0], (*INSTALL_PYTHON[1], "--no-compile")), ("requirements.txt",),
           own_brokers=True),
     Suite("rabbitmq", "definitions from a RabbitMQ to us and back", (("python3", "check.py"),),
           needs=("ps:procps",), servers=(RABBITMQ,), own_brokers=True),
     Suite("moving", "the move from a RabbitMQ into three nodes, and a start on its volume",
-          (("/usr/bin/python3", "check.py"),),
-          needs=("ps:procps", "/usr/lib/python3/dist-packages/proton:python3-qpid-proton",
-                 "/usr/lib/python3/dist-packages/pika:python3-pika"), servers=(RABBITMQ,), own_brokers=True),
+          ((*PYTHON, "check.py"),), INSTALL_PYTHON, ("requirements.txt",), (*NEEDS_TO_BUILD_PROTON, "ps:procps"),
+          servers=(RABBITMQ,), own_brokers=True),
     Suite("prometheus", "a Prometheus server that scrapes us", (("python3", "check.py"),),
           servers=(PROMETHEUS,), own_brokers=True),
     Suite("pika", "Python: pika", ((*PYTHON, "check.py"),), INSTALL_PYTHON,
-          ("requirements.txt",), ("python3:python3-venv",)),
+          ("requirements.txt",)),
     Suite("nodes", "several nodes that are one broker, while some are killed or cut off, come and go",
           _scripts("replicated seen upgrade kills"),  # These measure times or rates, or load both processors.
           INSTALL_PYTHON, ("requirements.txt",), (*NEEDS_TO_BUILD_PROTON, "ip:iproute2", "faketime:faketime"),
@@ -121,7 +117,7 @@ SUITES = (
                                 "delivery")),
     Suite("healthy", "findings while Celery, Spring AMQP and MassTransit's traffic go through a rolling restart",
           _scripts("recipes check"), (*INSTALL_PYTHON, INSTALL_MAVEN, ("../java/compile", "{cache}")),
-          ("requirements.txt", "pom.xml", "Shop.java", "Accounts.java"), ("python3:python3-venv", *NEEDS_JAVA),
+          ("requirements.txt", "pom.xml", "Shop.java", "Accounts.java"), NEEDS_JAVA,
           patience=600, own_brokers=True),
     Suite("sameness", "random programs on replicated queues, beside a single node", (("python3", "check.py"),),
           own_brokers=True),
@@ -129,10 +125,9 @@ SUITES = (
           (("python3", "check.py", "delayed", "remembering", "events"), ("python3", "check.py", "shovels", "federation"),
            ("python3", "check.py", "amqp10_shovels")),
           needs=("ps:procps",), servers=(RABBITMQ,), own_brokers=True),
-    Suite("artemis", "shovels of AMQP 1.0 from and to Apache Artemis", (("/usr/bin/python3", "check.py"),),
-          (INSTALL_MAVEN, ("javac", "-cp", "{cache}/lib/*", "-d", "{cache}/classes", "Artemis.java")),
-          ("pom.xml", "Artemis.java"), (*NEEDS_JAVA, "/usr/lib/python3/dist-packages/proton:python3-qpid-proton"),
-          own_brokers=True),
+    Suite("artemis", "shovels of AMQP 1.0 from and to Apache Artemis", ((*PYTHON, "check.py"),),
+          (*INSTALL_PYTHON, INSTALL_MAVEN, ("../java/compile", "{cache}")),
+          ("requirements.txt", "pom.xml", "Artemis.java"), (*NEEDS_TO_BUILD_PROTON, *NEEDS_JAVA), own_brokers=True),
     Suite("logins", "logins by HTTP, OAuth 2 and LDAP",
           ((*PYTHON, "check.py", "by_http", "in_cluster", "lasting", "publishing", "sharing"),
            (*PYTHON, "check.py", "by_token", "by_ldap", "image_layout", "late"),
@@ -143,20 +138,20 @@ SUITES = (
     Suite("ruby-stomp", "STOMP: the tests of Ruby's stomp gem", (("python3", "check.py"),),
           needs=("ruby:ruby", *NEEDS_ISOLATION), servers=(RUBY_STOMP_SOURCES,), listeners=("stomp",), is_isolated=True),
     Suite("stomp-js", "STOMP: stomp.js in Chromium", (("node", "check.js"),), INSTALL_NODE,
-          ("package.json", "package-lock.json"), ("node:nodejs", "npm:npm", "chromium:chromium", *NEEDS_ISOLATION),
+          ("package.json", "package-lock.json"), ("node:nodejs", "npm:nodejs", "chromium:chromium", *NEEDS_ISOLATION),
           NODE, listeners=("web_stomp",), is_isolated=True),
     Suite("spring", "STOMP: Spring's relay", (("java", "-cp", "{cache}/classes:{cache}/lib/*", "Check"),),
           (INSTALL_MAVEN, ("../java/compile", "{cache}")), ("pom.xml", "."), NEEDS_JAVA, listeners=("stomp",)),
     Suite("go", "Go: streadway/amqp and amqp091-go", (("{cache}/bin/check",),),
           (("go", "build", "-o", "{cache}/bin/", "./..."),),
-          ("go.mod", "go.sum", "."), ("go:golang-go",), _GO),
+          ("go.mod", "go.sum", "."), ("go:go",), _GO),
     Suite("node", "Node: amqplib", (("node", "check.js"),),
-          INSTALL_NODE, ("package.json", "package-lock.json"), ("node:nodejs", "npm:npm"), NODE),
+          INSTALL_NODE, ("package.json", "package-lock.json"), ("node:nodejs", "npm:nodejs"), NODE),
     Suite("http-go", "Go: the HTTP API through rabbit-hole", (("{cache}/bin/check",),),
           (("go", "build", "-o", "{cache}/bin/", "./..."),),
-          ("go.mod", "go.sum", "."), ("go:golang-go",), _GO),
+          ("go.mod", "go.sum", "."), ("go:go",), _GO),
     Suite("http-node", "Node: the HTTP API through http-rabbitmq-manager", (("node", "check.js"),),
-          INSTALL_NODE, ("package.json", "package-lock.json"), ("node:nodejs", "npm:npm"), NODE),
+          INSTALL_NODE, ("package.json", "package-lock.json"), ("node:nodejs", "npm:nodejs"), NODE),
     Suite("amqp-tools", "C: the command line tools of rabbitmq-c", (("./check",),),
           needs=("amqp-publish:amqp-tools",)),
     Suite("java", "Java: amqp-client", (("java", "-cp", "{cache}/classes:{cache}/lib/*", "Check"),),
@@ -169,37 +164,35 @@ SUITES = (
           settings=("mqtt.topic_alias_maximum = 10",)),  # One test relies on Mosquitto's default.
     Suite("gmqtt", "MQTT: the tests of the Python client gmqtt", ((*PYTHON, "check.py"),),
           (*INSTALL_PYTHON, ("./fetch", "{cache}")), ("requirements.txt", "fetch"),
-          ("python3:python3-venv", *NEEDS_ISOLATION), patience=1200, listeners=("mqtt",), is_isolated=True),
+          NEEDS_ISOLATION, patience=1200, listeners=("mqtt",), is_isolated=True),
     Suite("mosquitto-clients", "MQTT: mosquitto_pub, mosquitto_sub and mosquitto_rr", (("python3", "check.py"),),
           needs=("mosquitto_pub:mosquitto-clients",), listeners=("mqtt",)),
     Suite("paho", "MQTT: Paho for Python", ((*PYTHON, "check.py"),), INSTALL_PYTHON, ("requirements.txt",),
-          ("python3:python3-venv",), listeners=("mqtt", "web_mqtt")),
+          listeners=("mqtt", "web_mqtt")),
     Suite("mqtt-js", "MQTT: MQTT.js in Node.js and in Chromium", (("node", "check.js"),), INSTALL_NODE,
-          ("package.json", "package-lock.json"), ("node:nodejs", "npm:npm", "chromium:chromium", *NEEDS_ISOLATION),
+          ("package.json", "package-lock.json"), ("node:nodejs", "npm:nodejs", "chromium:chromium", *NEEDS_ISOLATION),
           NODE, listeners=("mqtt", "web_mqtt"), is_isolated=True),
     Suite("rabbitmq-go", "AMQP 1.0: the tests of RabbitMQ's Go client", (("python3", "check.py"),),
           (("../go-amqp/fetch", "{cache}", "github.com/rabbitmq/rabbitmq-amqp-go-client@v0.4.0",
             "./pkg/rabbitmqamqp"),),
-          ("../go-amqp/fetch",), ("go:golang-go", *NEEDS_ISOLATION), _GO_OF_TESTS, patience=600,
+          ("../go-amqp/fetch",), ("go:go", *NEEDS_ISOLATION), _GO_OF_TESTS, patience=600,
           listeners=("amqp_tls",), settings=_OF_RABBITMQ_GO, advanced_config=f"{_CI}/ubuntu/advanced.config",
           is_isolated=True, has_fixed_ports=True, needs_rabbitmq_4=True),
     Suite("go-amqp", "AMQP 1.0: the tests of Azure's go-amqp", (("python3", "check.py"),),
           (("./fetch", "{cache}", "github.com/Azure/go-amqp@v1.7.0", "."),), ("fetch",),
-          ("go:golang-go", *NEEDS_ISOLATION), _GO_OF_TESTS, patience=1200, is_isolated=True, needs_rabbitmq_4=True,
+          ("go:go", *NEEDS_ISOLATION), _GO_OF_TESTS, patience=1200, is_isolated=True, needs_rabbitmq_4=True,
           settings=("session_max_per_connection = 128",)),  # One test opens 100 sessions.
-    Suite("qpid-proton", "AMQP 1.0: Qpid Proton for Python", (("/usr/bin/python3", "check.py"),),
-          needs=("/usr/lib/python3/dist-packages/proton:python3-qpid-proton",), needs_rabbitmq_4=True),
+    Suite("qpid-proton", "AMQP 1.0: Qpid Proton for Python", ((*PYTHON, "check.py"),), INSTALL_PYTHON,
+          ("requirements.txt",), NEEDS_TO_BUILD_PROTON, needs_rabbitmq_4=True),
     Suite("amqp10-messages", "AMQP 1.0: the bare message, and conversions for other protocols",
-          (("/usr/bin/python3", "check.py"),), needs=("/usr/lib/python3/dist-packages/proton:python3-qpid-proton",),
-          own_brokers=True),
+          ((*PYTHON, "check.py"),), INSTALL_PYTHON, ("requirements.txt",), NEEDS_TO_BUILD_PROTON, own_brokers=True),
     Suite("golden", "a data directory and a cluster's backup of release 0.4.0, read through clients",
-          (("/usr/bin/python3", "check.py"),), needs=("/usr/lib/python3/dist-packages/proton:python3-qpid-proton",),
-          own_brokers=True),
+          ((*PYTHON, "check.py"),), INSTALL_PYTHON, ("requirements.txt",), NEEDS_TO_BUILD_PROTON, own_brokers=True),
     Suite("guards", "what one client can cost: limits, pressure, and the growth of work and memory",
-          tuple(("/usr/bin/python3", "check.py", part) for part in ("--quick", "pressure", "growth")), own_brokers=True,
-          needs=("/usr/lib/python3/dist-packages/proton:python3-qpid-proton", "valgrind:valgrind")),
+          tuple((*PYTHON, "check.py", part) for part in ("--quick", "pressure", "growth")), INSTALL_PYTHON,
+          ("requirements.txt",), (*NEEDS_TO_BUILD_PROTON, "valgrind:valgrind"), own_brokers=True),
     Suite("rhea", "AMQP 1.0: rhea for Node.js", (("node", "check.js"),), INSTALL_NODE,
-          ("package.json", "package-lock.json"), ("node:nodejs", "npm:npm"), NODE, needs_rabbitmq_4=True),
+          ("package.json", "package-lock.json"), ("node:nodejs", "npm:nodejs"), NODE, needs_rabbitmq_4=True),
     Suite("qpid-jms", "AMQP 1.0: Qpid JMS", *_JAVA_TUTORIAL, needs_rabbitmq_4=True),
     Suite("rabbitmq-java", "AMQP 1.0: RabbitMQ's Java client", *_JAVA_TUTORIAL, needs_rabbitmq_4=True),
     Suite("rabbitmq-python", "AMQP 1.0: RabbitMQ's Python client", ((*PYTHON, "check.py"),), INSTALL_PYTHON,
@@ -209,17 +202,17 @@ SUITES = (
     Suite("stream-go", "the stream protocol: the tests of RabbitMQ's Go client", (("python3", "check.py"),),
           (("../go-amqp/fetch", "{cache}", "github.com/rabbitmq/rabbitmq-stream-go-client@v1.8.3",
             "./pkg/stream", "./pkg/ha", "./pkg/integration_test"), ("./lengthen", "{cache}")),
-          ("../go-amqp/fetch", "lengthen"), ("go:golang-go", *NEEDS_ISOLATION), _GO_OF_TESTS, patience=1800,
+          ("../go-amqp/fetch", "lengthen"), ("go:go", *NEEDS_ISOLATION), _GO_OF_TESTS, patience=1800,
           listeners=("stream",),
           settings=("stream.advertised_host = localhost", "stream.advertised_port = 5552"),  # The tests expect these.
           is_isolated=True, has_fixed_ports=True, needs_rabbitmq_4=True),
     Suite("stream-java", "the stream protocol: RabbitMQ's Java client", *_JAVA_TUTORIAL, listeners=("stream",),
           needs_rabbitmq_4=True),
     Suite("rstream", "the stream protocol: rstream for Python, and pika on the same streams", ((*PYTHON, "check.py"),),
-          INSTALL_PYTHON, ("requirements.txt",), ("python3:python3-venv",), listeners=("stream",),
+          INSTALL_PYTHON, ("requirements.txt",), listeners=("stream",),
           needs_rabbitmq_4=True),
     Suite("stream-js", "the stream protocol: the client for Node.js", (("node", "check.js"),), INSTALL_NODE,
-          ("package.json", "package-lock.json"), ("node:nodejs", "npm:npm"), NODE, listeners=("stream",),
+          ("package.json", "package-lock.json"), ("node:nodejs", "npm:nodejs"), NODE, listeners=("stream",),
           needs_rabbitmq_4=True),
     Suite("stream-nodes", "the stream protocol: the Java client on three nodes whose leader is killed",
           (("python3", "check.py"),),
@@ -227,5 +220,5 @@ SUITES = (
            ("../java/compile", "{cache}", "../amqp10/Tap.java", "../stream-java/Scene.java")),
           (".", "../stream-java", "../amqp10/Tap.java"), NEEDS_JAVA, own_brokers=True),
     Suite("celery", "Python: Celery over amqp://", ((*PYTHON, "check.py"),), INSTALL_PYTHON,
-          ("requirements.txt",), ("python3:python3-venv",)),
+          ("requirements.txt",)),
 )

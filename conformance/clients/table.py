@@ -22,10 +22,9 @@ class Library:
         return found and found[1]
 
 
-_PYTHON = Suite("clients/python", "Python", (*PYTHON, "driver.py"), INSTALL_PYTHON, ("requirements.txt",),
-                ("python3:python3-venv",))
+_PYTHON = Suite("clients/python", "Python", (*PYTHON, "driver.py"), INSTALL_PYTHON, ("requirements.txt",))
 _NODE = Suite("clients/javascript", "Node.js", ("node", "driver.js"), INSTALL_NODE,
-              ("package.json", "package-lock.json"), ("node:nodejs", "npm:npm"), NODE)
+              ("package.json", "package-lock.json"), ("node:nodejs", "npm:nodejs"), NODE)
 _RUBY = Suite("clients/ruby", "Ruby", ("ruby", "driver.rb"), needs=("/usr/share/doc/ruby-bunny:ruby-bunny",))
 _PHP = Suite("clients/php", "PHP", ("php", "driver.php"),
              needs=("php:php-cli", "/usr/share/php/PhpAmqpLib:php-amqplib", "/usr/share/doc/php-amqp:php-amqp"))
@@ -38,7 +37,7 @@ _JVM = Suite("clients/jvm", "Java",
              (INSTALL_MAVEN, ("../../java/compile", "{cache}")), ("pom.xml", "."), NEEDS_JAVA, is_quick=False)
 _RUST = Suite("clients/rust", "Rust", ("{cache}/debug/driver",),
               (("cargo", "build", "--quiet", "--locked", "--target-dir", "{cache}"),), ("Cargo.toml", "."),
-              ("cargo:cargo-web", "pkg-config:pkg-config"), is_quick=False)
+              ("cargo:rust", "pkg-config:pkg-config"), is_quick=False)
 
 _NO_RECOVERY = dict.fromkeys(["killed connection", "restart", "lost node"], "The application has to reconnect.")
 _NO_TX = {"tx": "The client does not support transactions."}
