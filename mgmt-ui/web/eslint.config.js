@@ -1,4 +1,6 @@
 // `npm run lint -- FILE...`: what the types alone do not find. Without files it looks at everything.
+// typescript-eslint needs the compiler API of TypeScript 6, so package.json installs that version under the name
+// `typescript`. The command `tsc` is TypeScript 7, from `@typescript/native`.
 import js from '@eslint/js';
 import { defineConfig } from 'eslint/config';
 import tseslint from 'typescript-eslint';

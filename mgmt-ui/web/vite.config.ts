@@ -5,7 +5,6 @@ const broker = process.env.CONEY ?? 'http://127.0.0.1:15672';
 
 export default defineConfig({
   base: './', // below whatever path prefix the server has
-  esbuild: { jsx: 'automatic', jsxImportSource: 'preact' },
   // With the page's own host, or a login would come from another site.
   server: { proxy: { '/api': { target: broker, changeOrigin: false } } },
   build: {

@@ -64,7 +64,7 @@ async function fetchPage(where: string, signal: AbortSignal): Promise<Searched> 
 export function useSearch(where: string, limit: number): Search {
   const [searched, setSearched] = useState(kNothing);
   const [state, setState] = useState<Search['state']>('running');
-  const running = useRef<AbortController>();
+  const running = useRef<AbortController>(undefined);
   const run = async (signal: AbortSignal): Promise<Search['state']> => {
     const most = searched.messages.length + limit;
     let sum = searched;

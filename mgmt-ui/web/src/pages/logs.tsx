@@ -125,7 +125,7 @@ function LogOfNode({ node }: { node: string }) {
   const [text] = useQuery('text');
   const [typed, setTyped] = useState(text);
   const [isHeld, setHeld] = useState(false);
-  const timer = useRef<ReturnType<typeof setTimeout>>();
+  const timer = useRef<ReturnType<typeof setTimeout>>(undefined);
   const where = withQuery('/coney/nodes' + path(node, 'log'), { level, text, backlog: kBacklog });
   const log = useLog(where, isHeld);
   const isLive = log.isOpen && !log.obstacle;

@@ -21,7 +21,7 @@ function Choose(props: { vhost: string; queue: string }) {
   const [vhost, setVhost] = useState(props.vhost || vhosts[0] || '/');
   const [typed, setTyped] = useState(props.queue);
   const [sought, seek] = useState('');
-  const timer = useRef<ReturnType<typeof setTimeout>>();
+  const timer = useRef<ReturnType<typeof setTimeout>>(undefined);
   useEffect(() => () => clearTimeout(timer.current), []);
   const found = useLive<Page<{ name: string }>>(
     withQuery('/queues' + path(vhost), { page: 1, page_size: kSuggestions, name: sought, columns: 'name', disable_stats: true, sort: 'name' }),

@@ -27,7 +27,7 @@ export function NodeChoice(props: { node: string }): JSX.Element | null {
 // Until a node is chosen, the page stays with the first node that has answered.
 export function OfChosenNode(props: { children: (node: string) => JSX.Element }): JSX.Element {
   const [chosen] = useQuery('node');
-  const first = useRef<string>();
+  const first = useRef<string>(undefined);
   const answering = useLive<{ name: string }>(chosen || first.current ? undefined : '/coney/node');
   first.current ??= answering.data?.name;
   const node = chosen || first.current;

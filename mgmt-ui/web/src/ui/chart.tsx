@@ -52,7 +52,7 @@ export function Chart(props: { title: string; series: Series[]; format: (value: 
   timeline.current = props.timeline;
   const [pointed, setPointed] = useState<number | null>(null); // the point of a timeline under the mouse
   const place = useRef<HTMLDivElement>(null);
-  const plot = useRef<uPlot>();
+  const plot = useRef<uPlot>(undefined);
   const [theme] = useTheme();
   const names = props.series.map((one) => one.label).join('|');
   useEffect(() => {

@@ -1,7 +1,7 @@
 // Dialogs on the browser's own <dialog>: focus stays inside, Escape closes.
 
 import type { ComponentChildren } from 'preact';
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { Action } from '../api/client';
 import { ActionForm } from './form';
 import { useId } from './id';
@@ -13,7 +13,8 @@ const kFirst = `form input, form select, form textarea, ${kFirstButton}`;
 export function Dialog(props: { title: string; close: () => void; wide?: boolean; children: ComponentChildren }) {
   const dialog = useRef<HTMLDialogElement>(null);
   const title = useId();
-  useEffect(() => {
+  // A layout effect, because close() returns the focus only while the dialog is still in the document.
+  useLayoutEffect(() => {
     const shown = dialog.current!;
     shown.showModal();
     // Not the button that closes it, which comes first; and where Enter would delete, "Cancel".

@@ -76,7 +76,8 @@ export function TextField(props: TextProps) {
               ref={input}
               id={id}
               aria-describedby={hintId}
-              type={props.type ?? 'text'}
+              // Preact's types accept each of the three input types with these attributes, but not their union.
+              type={(props.type ?? 'text') as 'text'}
               required={props.required}
               value={props.value}
               placeholder={props.placeholder}

@@ -172,7 +172,7 @@ function useListQuery(sort: string, reverse: boolean) {
 export function Filter(props: { name: string; useRegex?: boolean; label: string }) {
   const id = useId();
   const [typed, setTyped] = useState(props.name);
-  const timer = useRef<ReturnType<typeof setTimeout>>();
+  const timer = useRef<ReturnType<typeof setTimeout>>(undefined);
   useEffect(() => setTyped(props.name), [props.name]);
   const changed = (value: string) => {
     setTyped(value);
