@@ -19,18 +19,13 @@ template <typename T>
 T load(const char* from) {
   T value;
   std::memcpy(&value, from, sizeof value);
-  if constexpr (sizeof(T) == 2) return static_cast<T>(__builtin_bswap16(value));
-  if constexpr (sizeof(T) == 4) return static_cast<T>(__builtin_bswap32(value));
-  if constexpr (sizeof(T) == 8) return static_cast<T>(__builtin_bswap64(value));
-  return value;
+  return std::byteswap(value);
 }
 
 // Writes `value` at `to` and returns the place behind it.
 template <typename T>
 char* store(char* to, T value) {
-  if constexpr (sizeof(T) == 2) value = static_cast<T>(__builtin_bswap16(value));
-  if constexpr (sizeof(T) == 4) value = static_cast<T>(__builtin_bswap32(value));
-  if constexpr (sizeof(T) == 8) value = static_cast<T>(__builtin_bswap64(value));
+  value = std::byteswap(value);
   std::memcpy(to, &value, sizeof value);
   return to + sizeof value;
 }

@@ -79,7 +79,7 @@ void Bridge::notice_losses(Clock::time_point now) {
   if (source) {
     source_stage_ = Stage::kConnecting;
     transit_.source_lost();
-    if (place_.start() && source->find("x-stream-offset") != std::string::npos) {
+    if (place_.start() && source->contains("x-stream-offset")) {
       place_.note_no_stream();
       route_.consumer_arguments.erase("x-stream-offset");
     }

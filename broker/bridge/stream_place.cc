@@ -30,7 +30,7 @@ std::optional<std::int64_t> offset_in_payload(std::string_view payload) {
 // Only a message of carry_payload() has no header.
 std::optional<std::int64_t> offset_in(const Message& message) {
   if (message.header().empty()) return offset_in_payload(message.body());
-  if (message.header().find(kOffsetKey) == std::string_view::npos) return std::nullopt;
+  if (!message.header().contains(kOffsetKey)) return std::nullopt;
   return header_in(property_list_of(message).headers.value_or(""), kOffsetKey).as_integer();
 }
 

@@ -53,9 +53,7 @@ class FlowControl {
   void set_alarm_elsewhere(const std::string& reason);
   bool has_alarm() const { return !alarm_.empty(); }  // On this node.
   // On this node or elsewhere.
-  bool has_disk_alarm() const {
-    return (alarm_ + alarm_elsewhere_).find("disk") != std::string::npos;
-  }
+  bool has_disk_alarm() const { return (alarm_ + alarm_elsewhere_).contains("disk"); }
   const std::string& alarm_reason() const { return alarm_.empty() ? alarm_elsewhere_ : alarm_; }
   // The client has published, and is not read because of it.
   bool waits_as_publisher() const { return waits_for_storage_ || is_slowed_ || is_out_of_credit(); }

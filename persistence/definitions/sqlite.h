@@ -66,7 +66,7 @@ class Statement {
   // Binds ?1, ?2, ... The values must live until run() or the last next().
   template <typename... Values>
   void bind(const Values&... values) {
-    int index = 0;
+    [[maybe_unused]] int index = 0;
     (bind_one(++index, values), ...);
   }
 

@@ -69,7 +69,7 @@ const char* statement_for(const AuditQuery& query) {
                 "BETWEEN ?1 AND ?2)"),
       search_by("INDEXED BY by_kind WHERE kind = json_extract(?6, '$[0]')"),
       search_by("INDEXED BY by_time WHERE true")};
-  const bool has_one_kind = !query.kinds.empty() && query.kinds.find(',') == std::string::npos;
+  const bool has_one_kind = !query.kinds.empty() && !query.kinds.contains(',');
   return kStatements.at(!query.name.empty() ? 0 : has_one_kind ? 1 : 2).c_str();
 }
 

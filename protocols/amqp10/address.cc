@@ -20,8 +20,7 @@ bool is_name(std::string_view text) {
 }
 
 std::optional<Address> version_2(Kind kind, std::string_view name, std::string_view key = {}) {
-  if (name.find('/') != std::string_view::npos || key.find('/') != std::string_view::npos)
-    return std::nullopt;
+  if (name.contains('/') || key.contains('/')) return std::nullopt;
   auto decoded_name = percent_decode(name);
   auto decoded_key = percent_decode(key);
   if (name.empty() || !decoded_name || !decoded_key || !is_name(*decoded_name) ||
@@ -99,7 +98,7 @@ std::string percent_encode(std::string_view text) {
 }
 
 std::optional<std::string> percent_decode(std::string_view text) {
-  if (text.find('%') == std::string_view::npos) return std::string(text);
+  if (!text.contains('%')) return std::string(text);
   std::string out;
   for (std::size_t at = 0; at != text.size(); ++at) {
     if (text[at] != '%') {

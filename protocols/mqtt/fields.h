@@ -16,7 +16,7 @@ inline bool is_text(std::string_view bytes) {
   unsigned unusual = 0;
   for (const char byte : bytes) unusual |= static_cast<signed char>(byte) <= 0 ? 1U : 0U;
   return bytes.size() <= kLongestString &&
-         (unusual == 0 || (bytes.find('\0') == std::string_view::npos && amqp::is_utf8(bytes)));
+         (unusual == 0 || (!bytes.contains('\0') && amqp::is_utf8(bytes)));
 }
 
 // A malformed field makes ok() false for good.

@@ -55,7 +55,7 @@ std::optional<Destination> read_path(const DestinationForm& form, std::string_vi
     exchange = with_slashes(name);
     path.remove_prefix(std::min(name.size() + 1, path.size()));
   }
-  if (form.kind != Kind::kTopic && path.find('/') != std::string_view::npos) return std::nullopt;
+  if (form.kind != Kind::kTopic && path.contains('/')) return std::nullopt;
   return Destination{form.kind, std::move(exchange), with_slashes(path)};
 }
 

@@ -77,7 +77,7 @@ std::string escape(std::string_view text) {
     auto byte = static_cast<unsigned char>(c);
     bool first = i == 0 && (c == ' ' || c == '#');
     bool last = i > 0 && i + 1 == text.size() && c == ' ';
-    bool special = kSpecial.find(c) != std::string_view::npos;
+    bool special = kSpecial.contains(c);
     if (byte < 32 || byte >= 126) {
       out += fmt::format("\\{:02X}", byte);
     } else {

@@ -40,7 +40,7 @@ std::optional<std::uint16_t> parse_v1_port(std::string_view text) {
 std::optional<SocketAddress> parse_v1_address(std::string_view host, std::string_view port,
                                               bool v4) {
   std::optional<std::uint16_t> number = parse_v1_port(port);
-  bool literal_is_v4 = host.find(':') == std::string_view::npos;
+  bool literal_is_v4 = !host.contains(':');
   if (!number || literal_is_v4 != v4) return std::nullopt;
   return SocketAddress::parse(host, *number);
 }

@@ -55,7 +55,7 @@ SocketAddress SocketAddress::from(const sockaddr* address) {
 
 std::optional<SocketAddress> SocketAddress::parse(std::string_view literal, std::uint16_t port) {
   std::string text(literal);
-  if (text.find('\0') != std::string::npos) return std::nullopt;
+  if (text.contains('\0')) return std::nullopt;
   std::array<std::uint8_t, 16> bytes;
   if (inet_pton(AF_INET, text.c_str(), bytes.data()) == 1) {
     return SocketAddress(std::span(bytes).first(4), port);

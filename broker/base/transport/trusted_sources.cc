@@ -40,7 +40,7 @@ SetupResult<void> TrustedSources::add(std::string_view network) {
     std::string_view digits = network.substr(slash + 1);
     auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), bits);
     if (error != std::errc() || end != digits.data() + digits.size()) return refused(network);
-    bool mapped = base->is_v4() && network.find(':') != std::string_view::npos;
+    bool mapped = base->is_v4() && network.contains(':');
     if (mapped) bits -= kMappedBits;
   }
   if (!add(base->bytes(), bits)) return refused(network);

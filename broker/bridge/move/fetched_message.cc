@@ -87,7 +87,7 @@ MessageRef with_view(const Message& delivered, const Message& view) {
 }
 
 MessageRef with_sections_of_headers(MessageRef delivered) {
-  if (delivered->header().find("x-amqp-1.0-") == std::string_view::npos) return delivered;
+  if (!delivered->header().contains("x-amqp-1.0-")) return delivered;
   const amqp::PropertyList list = property_list_of(*delivered);
   std::string payload;
   for (const char* name :

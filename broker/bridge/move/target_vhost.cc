@@ -26,7 +26,7 @@ std::string_view obstacle_at(const Shard& shard, const CatalogQueue* queue) {
 // A delivery does not say whether the broker or a publisher has written its x-death. It counts as
 // the broker's if the message has come the way that the queue of its last death prescribes.
 MessageRef with_known_deaths(MessageRef message, const Vhost& vhost) {
-  if (message->header().find("x-death") == std::string_view::npos) return message;
+  if (!message->header().contains("x-death")) return message;
   const auto death = last_death(*message);
   const CatalogQueue* origin = death ? vhost.find_queue(death->queue) : nullptr;
   if (!origin || origin->settings->dead_letter_exchange != message->exchange()) return message;

@@ -26,8 +26,7 @@ bool looks_like_host_name(std::string_view host) {
     return std::isalnum(c) != 0 || c == '-' || c == '_' || c == '.';
   };
   const std::string_view last_label = host.substr(host.rfind('.') + 1);
-  return std::ranges::all_of(host, is_allowed) && !host.starts_with('.') &&
-         host.find("..") == std::string_view::npos &&
+  return std::ranges::all_of(host, is_allowed) && !host.starts_with('.') && !host.contains("..") &&
          last_label.find_first_not_of("0123456789") != std::string_view::npos;
 }
 

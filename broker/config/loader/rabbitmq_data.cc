@@ -25,7 +25,7 @@ void add_folders_of_rabbitmq(const std::filesystem::path& base, std::set<std::st
   std::error_code error;
   for (std::filesystem::directory_iterator each(base, error), end; !error && each != end;
        each.increment(error)) {
-    const bool has_node_name = each->path().filename().string().find('@') != std::string::npos;
+    const bool has_node_name = each->path().filename().string().contains('@');
     if (has_node_name && is_folder_of_rabbitmq(each->path())) found.insert(each->path().string());
   }
 }

@@ -176,9 +176,8 @@ std::optional<std::string_view> DerivedHeader::queue_name_in(std::string_view ad
   constexpr std::size_t kLongestEncoded = std::size_t{3} * UINT8_MAX;
   if (!address.starts_with(kPrefix)) return address;
   address.remove_prefix(kPrefix.size());
-  if (address.size() > kLongestEncoded || address.find('/') != std::string_view::npos)
-    return std::nullopt;
-  if (address.find('%') == std::string_view::npos) return address;
+  if (address.size() > kLongestEncoded || address.contains('/')) return std::nullopt;
+  if (!address.contains('%')) return address;
   std::optional<std::string> name = amqp10::percent_decode(address);
   if (!name) return std::nullopt;
   return reply_queue_ = std::move(*name);

@@ -105,7 +105,7 @@ class RunUnpacker {
     if (!key && copies) key = as_short_name(copies->items().next());
     MessageRef message = sections_.make(
         as_short_name(annotations.find(annotation::kExchange)).value_or(""), key.value_or(stream_));
-    if (message->header().find("x-basic-") == std::string_view::npos) return message;
+    if (!message->header().contains("x-basic-")) return message;
     return with_former_properties(*message);
   }
 

@@ -209,8 +209,8 @@ class FieldConverter {
   }
   void long_string(std::string_view bytes) {
     constexpr std::size_t kLongestText = 4096;
-    const bool is_text = bytes.size() <= kLongestText &&
-                         bytes.find('\0') == std::string_view::npos && amqp::is_utf8(bytes);
+    const bool is_text =
+        bytes.size() <= kLongestText && !bytes.contains('\0') && amqp::is_utf8(bytes);
     is_text ? to_.string(bytes) : to_.binary(bytes);
   }
   void compound(amqp::Decoder& data, bool is_table, int levels_left) {

@@ -14,7 +14,7 @@ bool is_printable(std::string_view text) {
   constexpr std::string_view kEscapable = "\n\r\t\v\b\f\x1b";
   auto printable = [&](char c) {
     auto byte = static_cast<unsigned char>(c);
-    return (byte >= 0x20 && byte != 0x7f) || kEscapable.find(c) != std::string_view::npos;
+    return (byte >= 0x20 && byte != 0x7f) || kEscapable.contains(c);
   };
   return std::all_of(text.begin(), text.end(), printable) && amqp::is_utf8(text);
 }

@@ -33,7 +33,7 @@ SaslStep parse_plain(std::string_view response) {
   std::size_t end = response.find('\0');
   if (end == std::string_view::npos) return malformed;
   std::string_view password = response.substr(end + 1);
-  if (password.find('\0') != std::string_view::npos) return malformed;
+  if (password.contains('\0')) return malformed;
   return PasswordLogin{std::string(response.substr(0, end)), std::string(password)};
 }
 

@@ -22,7 +22,7 @@ TopicPattern::TopicPattern(std::string_view expression, TopicVariables known)
     : username_(known.username), vhost_(known.vhost) {
   known.client_id.reset();
   pattern_ = compile(expand_topic_pattern(expression, known));
-  if (expression.find(kClientId) != std::string_view::npos) per_client_ = expression;
+  if (expression.contains(kClientId)) per_client_ = expression;
 }
 
 bool TopicPattern::matches(std::string_view routing_key,

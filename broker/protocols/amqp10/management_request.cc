@@ -68,7 +68,7 @@ std::string_view take_part(std::string_view& text, char separator) {
 bool has_only(std::string_view text, std::string_view marks) {
   return std::ranges::all_of(text, [marks](char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-           marks.find(c) != std::string_view::npos;
+           marks.contains(c);
   });
 }
 

@@ -28,7 +28,7 @@ class TimeText {
   bool is_whole() const { return is_valid_ && rest_.empty(); }
   bool has_digit() const { return !rest_.empty() && rest_[0] >= '0' && rest_[0] <= '9'; }
   bool skips(std::string_view any_of) {
-    if (rest_.empty() || any_of.find(rest_[0]) == std::string_view::npos) return false;
+    if (rest_.empty() || !any_of.contains(rest_[0])) return false;
     rest_.remove_prefix(1);
     return true;
   }

@@ -21,7 +21,7 @@ inline bool may_have_delivery_time(const Message& message) {
                 kEncoded[0] == std::ssize(kDeliveryTimeHeader));
   const std::string_view header = message.header();
   return header.size() > amqp::kContentHeaderSize + kDeliveryTimeHeader.size() &&
-         header.find(kEncoded) != std::string_view::npos;
+         header.contains(kEncoded);
 }
 
 // Reads ISO 8601 with an offset, or decimal milliseconds. Fractions of a millisecond round up.

@@ -56,7 +56,7 @@ class GroupLinks {
   const std::map<NodeNumber, std::string>& alarms() const { return alarms_; }
   bool has_disk_alarm(NodeNumber node) const {
     const auto alarm = alarms_.find(node);
-    return alarm != alarms_.end() && alarm->second.find("disk") != std::string::npos;
+    return alarm != alarms_.end() && alarm->second.contains("disk");
   }
   // Whether a queue with these replicas can commit without those that have a disk alarm.
   bool has_majority_with_room(std::span<const ReplicaState> replicas) const {

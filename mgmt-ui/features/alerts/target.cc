@@ -79,7 +79,7 @@ Target read_target(const std::string& name, const json::value& settings, Faults&
                 .vhost = row["vhost"].text(),
                 .dashboard_url = dashboard.substr(0, dashboard.find('#'))};
   // The name is logged, so a URL in its place must be refused.
-  if (name.empty() || !is_one_line(name, kLongestTargetName) || name.find('/') != std::string::npos)
+  if (name.empty() || !is_one_line(name, kLongestTargetName) || name.contains('/'))
     refuse(faults, "name", "must have 1 to 64 bytes, and no slash or control character");
   check_fields(settings, faults);
   read_choices(row, target, faults);

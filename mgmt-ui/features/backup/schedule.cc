@@ -36,7 +36,7 @@ Schedule read_schedule(const boost::json::value& given, Faults& faults) {
   };
   Schedule schedule{row["directory"].text()};
   const std::string& path = schedule.directory;
-  if (!path.starts_with('/') || path.size() > kLongestPath || path.find('\0') != std::string::npos)
+  if (!path.starts_with('/') || path.size() > kLongestPath || path.contains('\0'))
     faults.report("/directory", "directory must be an absolute path of at most 900 bytes");
   schedule.interval = number("interval", 1, kYear, 86'400);
   schedule.offset = number("offset", 0, 86'399, 0);

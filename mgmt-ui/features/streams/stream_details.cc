@@ -37,7 +37,7 @@ TrackedChoice choose_tracked(const std::vector<TrackedValue>& all, const Tracked
                              Key key) {
   std::vector<const TrackedValue*> found;
   for (const TrackedValue& each : all) {
-    if (each.name.find(page.part) != std::string::npos) found.push_back(&each);
+    if (each.name.contains(page.part)) found.push_back(&each);
   }
   const std::size_t end = std::min<std::size_t>(page.first + page.size, found.size());
   std::partial_sort(found.begin(), found.begin() + static_cast<std::ptrdiff_t>(end), found.end(),

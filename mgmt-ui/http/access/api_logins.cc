@@ -8,7 +8,7 @@ namespace coney::management {
 namespace {
 
 bool mentions_vhost(const erlang::Term& term) {
-  return term.text.find("${vhost}") != std::string::npos || term == erlang::atom("vhost") ||
+  return term.text.contains("${vhost}") || term == erlang::atom("vhost") ||
          std::ranges::any_of(term.elements, mentions_vhost);
 }
 

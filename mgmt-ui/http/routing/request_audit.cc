@@ -95,8 +95,7 @@ void audit_refusal(const Route& route, const Call& call) {
 // RabbitMQ answers a forbidden publish with 400 and the text of AMQP.
 void audit_request(const Route& route, const Call& call, const Answer& answer) {
   const bool is_refusal =
-      answer.status == 401 ||
-      (answer.status == 400 && answer.body.find("ACCESS_REFUSED") != std::string::npos);
+      answer.status == 401 || (answer.status == 400 && answer.body.contains("ACCESS_REFUSED"));
   if (is_refusal && !call.caller.name.empty()) return audit_refusal(route, call);
   if (answer.status / 100 != 2 || call.request.method == Method::kGet) return;
   const std::string pattern = pattern_text(route);

@@ -91,7 +91,7 @@ bool TextMatch::matches(std::string_view text) const {
     case Kind::kEqual:
       return text == text_;
     case Kind::kContained:
-      return text.find(text_) != std::string_view::npos;
+      return text.contains(text_);
     case Kind::kExpression:
       return expression_.matches(text);
   }

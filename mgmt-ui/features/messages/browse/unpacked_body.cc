@@ -31,7 +31,7 @@ std::optional<DeflateFormat> deflate_format_of(const Message& message) {
   if (body.size() < 2) return std::nullopt;
   if (body.starts_with("\x1f\x8b\x08")) return DeflateFormat{"gzip", MAX_WBITS + 16};
   const std::string labels = compression_labels(message);
-  const auto says = [&labels](const char* word) { return labels.find(word) != std::string::npos; };
+  const auto says = [&labels](const char* word) { return labels.contains(word); };
   const std::uint16_t head = amqp::Decoder(body).u16();
   const bool has_zlib_header = (head & 0x8f00) == 0x0800 && head % 31 == 0;  // RFC 1950, 2.2
   if (has_zlib_header && (says("gzip") || says("zlib") || says("deflate")))

@@ -37,7 +37,7 @@ std::string_view root_cause_in(std::string_view trace) {
   if (const std::size_t at = trace.rfind(kCausedBy); at != std::string_view::npos)
     trace.remove_prefix(at + kCausedBy.size());
   const std::string_view name = up_to_any(trace, ":\r\n");
-  const bool is_class = name.find(' ') == std::string_view::npos;
+  const bool is_class = !name.contains(' ');
   return is_class && !name.ends_with("ListenerExecutionFailedException") ? name : "";
 }
 
