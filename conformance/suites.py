@@ -20,7 +20,7 @@ class Suite:
     check: tuple                 # commands, each a tuple of words
     install: tuple = ()
     pins: tuple = ()             # files whose change asks for a new install
-    needs: tuple = ()            # programs or paths, with the Debian package or the toolchain that has them: "mvn:maven"
+    needs: tuple = ()            # programs or paths, with their Debian package or toolchain: "mvn:maven"
     environment: tuple = ()      # (name, value) pairs
     patience: int = 400          # seconds for one check command
     own_brokers: bool = False    # its checks start brokers themselves, with no AMQP_URL
@@ -57,15 +57,17 @@ INSTALL_PYTHON = (("python3", "-m", "venv", "--clear", "{cache}/venv"),
 
 INSTALL_NODE = (("cp", "package.json", "package-lock.json", "{cache}/"),
                 ("npm", "ci", "--silent", "--no-audit", "--no-fund", "--prefix", "{cache}"))
-INSTALL_MAVEN = ("mvn", "--quiet", "--batch-mode", "-Dmaven.repo.local={cache}/m2", "dependency:copy-dependencies",
-                 "-DoutputDirectory={cache}/lib")
+INSTALL_MAVEN = (("rm", "-rf", "{cache}/lib"),  # Maven would leave the older versions on the class path.
+                 ("mvn", "--quiet", "--batch-mode", "-Dmaven.repo.local={cache}/m2", "enforcer:enforce",
+                  "dependency:copy-dependencies", "-DoutputDirectory={cache}/lib"))
+_JAVA_PINS = ("../pom.xml", "../java/compile")  # Every Java suite is installed with these files.
 NEEDS_ISOLATION = ("ip:iproute2", "unshare:util-linux")
 NEEDS_JAVA = ("java:openjdk", "javac:openjdk", "mvn:maven")
 NEEDS_TO_BUILD_PROTON = ("gcc:build-essential", "pkg-config:pkgconf", "/usr/include/openssl/ssl.h:libssl-dev")
 _GO_OF_TESTS = (("GOMODCACHE", "{cache}/../go/mod"), ("GOCACHE", "{cache}/../go/build"), *_GO[2:])
 _JAVA_TUTORIAL = ((("java", "-XX:TieredStopAtLevel=1", "-cp", "{cache}/classes:{cache}/lib/*", "Check"),),
-                  (INSTALL_MAVEN, ("../java/compile", "{cache}", "../amqp10/Tap.java")),
-                  ("pom.xml", ".", "../amqp10/Tap.java"), NEEDS_JAVA)
+                  (*INSTALL_MAVEN, ("../java/compile", "{cache}", "../amqp10/Tap.java")),
+                  (".", "../amqp10/Tap.java", *_JAVA_PINS), NEEDS_JAVA)
 _CI = "{cache}/sources/.ci"  # RabbitMQ's Go client keeps the certificates and the users of its tests here.
 _OF_RABBITMQ_GO = (f"ssl_options.cacertfile = {_CI}/certs/ca_certificate.pem",
                    f"ssl_options.certfile = {_CI}/certs/server_localhost_certificate.pem",
@@ -116,8 +118,8 @@ SUITES = (
                                 "amqp10_clients stream_operators inbox search watches length_limits epochs budget "
                                 "delivery")),
     Suite("healthy", "findings while Celery, Spring AMQP and MassTransit's traffic go through a rolling restart",
-          _scripts("recipes check"), (*INSTALL_PYTHON, INSTALL_MAVEN, ("../java/compile", "{cache}")),
-          ("requirements.txt", "pom.xml", "Shop.java", "Accounts.java"), NEEDS_JAVA,
+          _scripts("recipes check"), (*INSTALL_PYTHON, *INSTALL_MAVEN, ("../java/compile", "{cache}")),
+          ("requirements.txt", "pom.xml", "Shop.java", "Accounts.java", *_JAVA_PINS), NEEDS_JAVA,
           patience=600, own_brokers=True),
     Suite("sameness", "random programs on replicated queues, beside a single node", (("python3", "check.py"),),
           own_brokers=True),
@@ -126,8 +128,9 @@ SUITES = (
            ("python3", "check.py", "amqp10_shovels")),
           needs=("ps:procps",), servers=(RABBITMQ,), own_brokers=True),
     Suite("artemis", "shovels of AMQP 1.0 from and to Apache Artemis", ((*PYTHON, "check.py"),),
-          (*INSTALL_PYTHON, INSTALL_MAVEN, ("../java/compile", "{cache}")),
-          ("requirements.txt", "pom.xml", "Artemis.java"), (*NEEDS_TO_BUILD_PROTON, *NEEDS_JAVA), own_brokers=True),
+          (*INSTALL_PYTHON, *INSTALL_MAVEN, ("../java/compile", "{cache}")),
+          ("requirements.txt", "pom.xml", "Artemis.java", *_JAVA_PINS), (*NEEDS_TO_BUILD_PROTON, *NEEDS_JAVA),
+          own_brokers=True),
     Suite("logins", "logins by HTTP, OAuth 2 and LDAP",
           ((*PYTHON, "check.py", "by_http", "in_cluster", "lasting", "publishing", "sharing"),
            (*PYTHON, "check.py", "by_token", "by_ldap", "image_layout", "late"),
@@ -141,7 +144,7 @@ SUITES = (
           ("package.json", "package-lock.json"), ("node:nodejs", "npm:nodejs", "chromium:chromium", *NEEDS_ISOLATION),
           NODE, listeners=("web_stomp",), is_isolated=True),
     Suite("spring", "STOMP: Spring's relay", (("java", "-cp", "{cache}/classes:{cache}/lib/*", "Check"),),
-          (INSTALL_MAVEN, ("../java/compile", "{cache}")), ("pom.xml", "."), NEEDS_JAVA, listeners=("stomp",)),
+          (*INSTALL_MAVEN, ("../java/compile", "{cache}")), (".", *_JAVA_PINS), NEEDS_JAVA, listeners=("stomp",)),
     Suite("go", "Go: streadway/amqp and amqp091-go", (("{cache}/bin/check",),),
           (("go", "build", "-o", "{cache}/bin/", "./..."),),
           ("go.mod", "go.sum", "."), ("go:go",), _GO),
@@ -155,7 +158,7 @@ SUITES = (
     Suite("amqp-tools", "C: the command line tools of rabbitmq-c", (("./check",),),
           needs=("amqp-publish:amqp-tools",)),
     Suite("java", "Java: amqp-client", (("java", "-cp", "{cache}/classes:{cache}/lib/*", "Check"),),
-          (INSTALL_MAVEN, ("./compile", "{cache}")), ("pom.xml", "."), NEEDS_JAVA),
+          (*INSTALL_MAVEN, ("./compile", "{cache}")), (".", *_JAVA_PINS), NEEDS_JAVA),
     Suite("mqtt", "MQTT over raw sockets: the protocol, the settings, logins and restarts",
           (("python3", "check.py", "--quick"), ("python3", "check.py", "--slow"), ("python3", "check.py", "--cluster")),
           own_brokers=True),
@@ -216,9 +219,9 @@ SUITES = (
           needs_rabbitmq_4=True),
     Suite("stream-nodes", "the stream protocol: the Java client on three nodes whose leader is killed",
           (("python3", "check.py"),),
-          ((*INSTALL_MAVEN, "--file", "../stream-java/pom.xml"),
+          (INSTALL_MAVEN[0], (*INSTALL_MAVEN[1], "--file", "../stream-java/pom.xml"),
            ("../java/compile", "{cache}", "../amqp10/Tap.java", "../stream-java/Scene.java")),
-          (".", "../stream-java", "../amqp10/Tap.java"), NEEDS_JAVA, own_brokers=True),
+          (".", "../stream-java", "../amqp10/Tap.java", *_JAVA_PINS), NEEDS_JAVA, own_brokers=True),
     Suite("celery", "Python: Celery over amqp://", ((*PYTHON, "check.py"),), INSTALL_PYTHON,
           ("requirements.txt",)),
 )

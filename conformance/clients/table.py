@@ -28,13 +28,15 @@ _NODE = Suite("clients/javascript", "Node.js", ("node", "driver.js"), INSTALL_NO
 _RUBY = Suite("clients/ruby", "Ruby", ("ruby", "driver.rb"), needs=("/usr/share/doc/ruby-bunny:ruby-bunny",))
 _PHP = Suite("clients/php", "PHP", ("php", "driver.php"),
              needs=("php:php-cli", "/usr/share/php/PhpAmqpLib:php-amqplib", "/usr/share/doc/php-amqp:php-amqp"))
-_C = Suite("clients/c", "C", ("{cache}/driver",), (("cc", "-Wall", "-o", "{cache}/driver", "driver.c", "-lrabbitmq"),),
+_C = Suite("clients/c", "C", ("{cache}/driver",),
+           (("cc", "-std=c23", "-Wall", "-o", "{cache}/driver", "driver.c", "-lrabbitmq"),),
            ("driver.c",), ("cc:gcc", "/usr/include/amqp.h:librabbitmq-dev"))
 _GO = dataclasses.replace(next(suite for suite in SUITES if suite.name == "go"), about="Go",
                           check=("{cache}/bin/driver",))
 _JVM = Suite("clients/jvm", "Java",
              ("java", "-XX:TieredStopAtLevel=1", "-cp", "{cache}/classes:{cache}/lib/*", "Driver"),
-             (INSTALL_MAVEN, ("../../java/compile", "{cache}")), ("pom.xml", "."), NEEDS_JAVA, is_quick=False)
+             (*INSTALL_MAVEN, ("../../java/compile", "{cache}")), ("pom.xml", ".", "../../pom.xml", "../../java/compile"),
+             NEEDS_JAVA, is_quick=False)
 _RUST = Suite("clients/rust", "Rust", ("{cache}/debug/driver",),
               (("cargo", "build", "--quiet", "--locked", "--target-dir", "{cache}"),), ("Cargo.toml", "."),
               ("cargo:rust", "pkg-config:pkg-config"), is_quick=False)
@@ -67,6 +69,6 @@ LIBRARIES = (
     Library("amqp extension", _PHP, "extension.php",
             _NO_RECOVERY | {"1,000 channels": "The client has at most 256 channels."}),
     Library("rabbitmq-c", _C, cannot=_NO_RECOVERY),
-    Library("amqp091-go", _GO, cannot=_NO_RECOVERY),
+    Library("amqp091-go", _GO),
     Library("lapin", _RUST),
 )

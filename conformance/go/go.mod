@@ -1,8 +1,8 @@
 module coney/conformance
 
-go 1.19
+go 1.27
 
 require (
-	github.com/rabbitmq/amqp091-go v1.9.0
+	github.com/rabbitmq/amqp091-go v1.17.0
 	github.com/streadway/amqp v1.1.0
 )

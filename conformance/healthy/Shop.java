@@ -67,7 +67,7 @@ public class Shop {
   @RabbitListener(queues = "#{own.name}")
   void price(String price) {}
 
-  public static void main(String[] arguments) throws InterruptedException {
+  static void main() throws InterruptedException {
     var context = new AnnotationConfigApplicationContext(Shop.class);
     var template = new RabbitTemplate(context.getBean(CachingConnectionFactory.class));
     for (int n = 0; ; ++n) {

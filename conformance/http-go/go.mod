@@ -1,5 +1,5 @@
 module coney/conformance/http
 
-go 1.19
+go 1.27
 
-require github.com/michaelklishin/rabbit-hole/v2 v2.12.0
+require github.com/michaelklishin/rabbit-hole/v3 v3.6.0

@@ -28,7 +28,7 @@ final class Check {
 
   private Check() {}
 
-  public static void main(String[] arguments) {
+  static void main() {
     check("hello", Check::hello);
     check("work queue: the task of a worker who leaves goes to the other worker", Check::workQueue);
     check("publish and subscribe", Check::publishAndSubscribe);

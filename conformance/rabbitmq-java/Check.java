@@ -21,7 +21,7 @@ final class Check {
 
   private Check() {}
 
-  public static void main(String[] arguments) {
+  static void main() {
     check("hello", Check::hello);
     check("work queue: the task of a worker who leaves goes to the other worker", Check::workQueue);
     check("work queue: a paused worker gets nothing until it goes on", Check::pause);
@@ -160,7 +160,7 @@ final class Check {
   private static void missingVhost(Scene scene) {
     try {
       scene.builder().virtualHost(Tap.freshName()).build();
-    } catch (AmqpException.AmqpConnectionException expected) {
+    } catch (AmqpException.AmqpConnectionException _) {
       return;
     }
     throw new AssertionError("the connection is open");

@@ -1,29 +1,17 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
-  <groupId>coney</groupId>
-  <artifactId>conformance</artifactId>
-  <version>1</version>
+  <parent>
+    <groupId>coney</groupId>
+    <artifactId>conformance</artifactId>
+    <version>1</version>
+  </parent>
+  <artifactId>rabbitmq-java</artifactId>
   <dependencies>
     <dependency>
       <groupId>com.rabbitmq.client</groupId>
       <artifactId>amqp-client</artifactId>
       <version>1.7.0</version>
     </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-nop</artifactId>
-      <version>1.7.36</version>
-    </dependency>
   </dependencies>
-  <build>
-    <pluginManagement>
-      <plugins>
-        <plugin>
-          <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.6.1</version>
-        </plugin>
-      </plugins>
-    </pluginManagement>
-  </build>
 </project>

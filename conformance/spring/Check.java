@@ -59,7 +59,7 @@ public final class Check {
     same(browser.expect(MESSAGE), "yours");
   }
 
-  public static void main(String[] arguments) {
+  static void main() {
     check("the application's message reaches every browser", (relay, name) -> broadcast(relay, "/topic/" + name));
     check("a topic may contain slashes", (relay, name) -> broadcast(relay, "/topic/rooms/" + name));
     check("a queue keeps a browser's message for another", Check::workQueue);

@@ -26,7 +26,7 @@ final class Check {
 
   private Check() {}
 
-  public static void main(String[] arguments) {
+  static void main() {
     check("50,000 messages are confirmed, and arrive in their order", Check::publishing);
     check("a named producer's repeated ids are stored once", Check::deduplication);
     check("a filter skips the messages with other values", Check::filter);
@@ -166,7 +166,7 @@ final class Check {
       channel.basicQos(1000);
       channel.basicConsume(withBatches(scene, codec), false, Map.of("x-stream-offset", 7),
           (tag, delivery) -> arrived.add(new String(delivery.getBody(), StandardCharsets.UTF_8) + " at "
-              + delivery.getProperties().getHeaders().get("x-stream-offset")), tag -> {});
+              + delivery.getProperties().getHeaders().get("x-stream-offset")), _ -> {});
       for (long number : Scene.range(7, 1000)) {
         Tap.expect(Scene.next(arrived), number + " at " + number);
       }

@@ -76,9 +76,9 @@ final class Scene implements AutoCloseable {
   /** Returns -1 if the name has no offset. */
   long storedOffset(String stream, String name) {
     try (Consumer consumer = from(stream).offset(OffsetSpecification.next()).name(name).manualTrackingStrategy()
-        .builder().messageHandler((context, message) -> {}).build()) {
+        .builder().messageHandler((_, _) -> {}).build()) {
       return consumer.storedOffset();
-    } catch (NoOffsetException none) {
+    } catch (NoOffsetException _) {
       return -1;
     }
   }

@@ -133,8 +133,8 @@ final class Failover {
 
   private void nothingIsLost() throws Exception {
     Scene.Inbox inbox = new Scene.Inbox(scene.from(stream));
-    for (long last = -1; last != load.confirmed.last(); last = stored.get(stored.size() - 1)) {
-      Scene.Delivery next = inbox.take(1).get(0);
+    for (long last = -1; last != load.confirmed.last(); last = stored.getLast()) {
+      Scene.Delivery next = inbox.take(1).getFirst();
       Tap.expect(List.of(next.offset(), next.number() > last), List.of((long) stored.size(), true));
       stored.add(next.number());
     }
@@ -145,7 +145,7 @@ final class Failover {
   /** After it has subscribed again, the client repeats its last message. */
   private void readsEverything(Scene.Inbox inbox) throws Exception {
     for (long end = 0; end < stored.size(); ) {
-      Scene.Delivery next = inbox.take(1).get(0);
+      Scene.Delivery next = inbox.take(1).getFirst();
       Tap.expect(Math.max(next.offset(), end), end);
       Tap.expect(next.number(), stored.get((int) next.offset()));
       end = Math.max(end, next.offset() + 1);

@@ -94,14 +94,14 @@ def _result_of(report: dict[str, Any]) -> Result:
 
 
 def built_perftest() -> pathlib.Path:
-    """The first call builds perfTest from its Go module, which needs Go 1.25."""
+    """The first call builds perfTest from its Go module, which needs Go 1.27."""
     program = ROOT / "build" / "packages" / f"perftest-{PERFTEST_VERSION}"
     if not program.exists():
         print("Building perfTest.", flush=True)
         try:
             _build_perftest(program)
         except (OSError, subprocess.CalledProcessError) as error:
-            raise BrokerFailed(f"perfTest cannot be built; it needs Go 1.25: {error}") from error
+            raise BrokerFailed(f"perfTest cannot be built; it needs Go 1.27: {error}") from error
     return program
 
 

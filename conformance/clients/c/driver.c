@@ -22,9 +22,9 @@ static const char* field(const char* name) {
   return strndup(value, strcspn(value, "\t\n"));
 }
 
-static int is(const char* name, const char* value) { return strcmp(field(name), value) == 0; }
+static bool is(const char* name, const char* value) { return strcmp(field(name), value) == 0; }
 
-static void fail(amqp_bytes_t reason) {
+[[noreturn]] static void fail(amqp_bytes_t reason) {
   printf("=> error %.*s\n", SHOWN(reason));
   exit(0);
 }
@@ -43,7 +43,7 @@ static void answered(const void* method) {
   if (!method) must_reply(amqp_get_rpc_reply(connection));
 }
 
-static void connect_to_broker(void) {
+static void connect_to_broker() {
   connection = amqp_new_connection();
   amqp_socket_t* socket = is("ca", "") ? amqp_tcp_socket_new(connection) : amqp_ssl_socket_new(connection);
   if (!is("ca", "")) must(amqp_ssl_socket_set_cacert(socket, field("ca")));
@@ -58,13 +58,13 @@ static void send_body(int channel, amqp_bytes_t body, const amqp_basic_propertie
   must(amqp_basic_publish(connection, channel, amqp_empty_bytes, TEXT(field("queue")), 1, 0, properties, body));
 }
 
-static amqp_envelope_t next_message(void) {
+static amqp_envelope_t next_message() {
   amqp_envelope_t envelope;
-  must_reply(amqp_consume_message(connection, &envelope, NULL, 0));
+  must_reply(amqp_consume_message(connection, &envelope, nullptr, 0));
   return envelope;
 }
 
-static void declare(void) {
+static void declare() {
   const amqp_bytes_t exchange = TEXT(field("exchange")), queue = TEXT(field("queue"));
   amqp_table_entry_t quorum = {TEXT("x-queue-type"), {AMQP_FIELD_KIND_UTF8, {.bytes = TEXT("quorum")}}};
   answered(amqp_exchange_declare(connection, 1, exchange, TEXT(field("type")), 0, 1, 0, 0, amqp_empty_table));
@@ -72,7 +72,7 @@ static void declare(void) {
   answered(amqp_queue_bind(connection, 1, queue, exchange, TEXT(field("routing")), amqp_empty_table));
 }
 
-static void publish(void) {
+static void publish() {
   FILE* file = fopen(field("file"), "rb");
   fseek(file, 0, SEEK_END);
   amqp_bytes_t body = amqp_bytes_malloc(ftell(file));
@@ -91,7 +91,7 @@ static void publish(void) {
                : method == AMQP_BASIC_NACK_METHOD ? "nack" : amqp_method_name(method));
 }
 
-static void consume(void) {
+static void consume() {
   amqp_table_entry_t offset = {TEXT("x-stream-offset"), {AMQP_FIELD_KIND_I64, {.i64 = atoi(field("offset"))}}};
   const amqp_table_t arguments = {!is("offset", ""), &offset};
   answered(amqp_basic_qos(connection, 1, 0, 1, 0));
@@ -111,15 +111,15 @@ static void consume(void) {
   }
 }
 
-static void transact(void) {
+static void transact() {
   answered(amqp_tx_select(connection, 1));
-  send_body(1, TEXT("no"), NULL);
+  send_body(1, TEXT("no"), nullptr);
   answered(amqp_tx_rollback(connection, 1));
-  send_body(1, TEXT("yes"), NULL);
+  send_body(1, TEXT("yes"), nullptr);
   answered(amqp_tx_commit(connection, 1));
 }
 
-static void call(void) {
+static void call() {
   const amqp_basic_properties_t properties = {._flags = AMQP_BASIC_REPLY_TO_FLAG, .reply_to = TEXT("amq.rabbitmq.reply-to")};
   answered(amqp_basic_consume(connection, 1, properties.reply_to, amqp_empty_bytes, 0, 1, 0, amqp_empty_table));
   send_body(1, TEXT("{}"), &properties);
@@ -127,16 +127,16 @@ static void call(void) {
   snprintf(answer, sizeof answer, "%.*s", SHOWN(body));
 }
 
-static void channels(void) {
+static void channels() {
   const int end = 2 + atoi(field("count"));
   for (int n = 2; n != end; ++n) answered(amqp_channel_open(connection, n));
   for (int n = 2; n != end; ++n) {
-    send_body(n, TEXT("x"), NULL);
+    send_body(n, TEXT("x"), nullptr);
     must_reply(amqp_channel_close(connection, n, AMQP_REPLY_SUCCESS));
   }
 }
 
-static const char* serve(void) {
+static const char* serve() {
   if (is("op", "version")) return amqp_version();
   connect_to_broker();
   if (is("op", "declare")) declare();
@@ -150,10 +150,10 @@ static const char* serve(void) {
   return answer;
 }
 
-int main(void) {
+int main() {
   while (fgets(request + 1, sizeof request - 1, stdin)) {
     if (fork() == 0) return printf("=> %s\n", serve()) < 0;
-    wait(NULL);
+    wait(nullptr);
   }
   return 0;
 }

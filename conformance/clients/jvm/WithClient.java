@@ -29,14 +29,14 @@ class WithClient extends Driver {
   String publish() throws Exception {
     var outcome = new CompletableFuture<String>();
     channel.confirmSelect();
-    channel.addReturnListener(returned -> outcome.complete("returned"));
+    channel.addReturnListener(_ -> outcome.complete("returned"));
     channel.basicPublish("", get("queue"), true, PROPERTIES, body());
     return channel.waitForConfirms() ? outcome.getNow("ack") : "nack";
   }
 
   String consume() throws Exception {
     channel.basicQos(1);
-    channel.basicConsume(get("queue"), false, consumerArguments(), (tag, got) -> first.complete(got), tag -> {});
+    channel.basicConsume(get("queue"), false, consumerArguments(), (_, got) -> first.complete(got), _ -> {});
     var envelope = first.get().getEnvelope();
     if (is("settle", "ack")) channel.basicAck(envelope.getDeliveryTag(), false);
     else channel.basicReject(envelope.getDeliveryTag(), is("settle", "requeue"));
@@ -53,7 +53,7 @@ class WithClient extends Driver {
   }
 
   String call() throws Exception {
-    channel.basicConsume(REPLIES, true, (tag, got) -> first.complete(got), tag -> {});
+    channel.basicConsume(REPLIES, true, (_, got) -> first.complete(got), _ -> {});
     channel.basicPublish("", get("queue"), REQUEST, "{}".getBytes());
     return new String(first.get().getBody());
   }
@@ -69,7 +69,7 @@ class WithClient extends Driver {
 
   void listen() throws Exception {
     declare();
-    channel.basicConsume(get("queue"), true, (tag, got) -> say(new String(got.getBody())), tag -> {});
+    channel.basicConsume(get("queue"), true, (_, got) -> say(new String(got.getBody())), _ -> {});
     Thread.currentThread().join();
   }
 }

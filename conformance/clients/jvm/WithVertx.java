@@ -45,7 +45,7 @@ class WithVertx extends Driver {
 
   // On the event loop, so that the handler is there before the first message.
   private void subscribe(String queue, QueueOptions options) {
-    Future.future(done -> VERTX.runOnContext(none ->
+    Future.future(done -> VERTX.runOnContext(_ ->
         client.basicConsumer(queue, options).map(consumer -> consumer.handler(first::complete)).onComplete(done))).await();
   }
 

@@ -45,7 +45,18 @@ func (r request) connect() *amqp.Connection {
 		secure.Certificates = []tls.Certificate{must(tls.LoadX509KeyPair(r["cert"], r["key"]))}
 	}
 	heartbeat := time.Duration(r.number("heartbeat")) * time.Second
-	return must(amqp.DialConfig(r["uri"], amqp.Config{Heartbeat: heartbeat, TLSClientConfig: secure}))
+	config := amqp.Config{Heartbeat: heartbeat, TLSClientConfig: secure}
+	if r["op"] == "listen" {
+		retries := &amqp.ReconnectionConfig{MaxRetryCount: 100, RetryInterval: time.Second}
+		config.Recovery = &amqp.Recovery{ReconnectionConfig: retries}
+	}
+	return must(amqp.DialConfig(r["uri"], config))
+}
+
+func (r request) declare(channel *amqp.Channel) {
+	check(channel.ExchangeDeclare(r["exchange"], r["type"], true, false, false, false, nil))
+	must(channel.QueueDeclare(r["queue"], true, false, false, false, amqp.Table{"x-queue-type": "quorum"}))
+	check(channel.QueueBind(r["queue"], r["routing"], r["exchange"], false, nil))
 }
 
 func (r request) publish(channel *amqp.Channel) string {
@@ -100,9 +111,7 @@ func (r request) run() (answer string) {
 	defer channel.Close()
 	switch r["op"] {
 	case "declare":
-		check(channel.ExchangeDeclare(r["exchange"], r["type"], true, false, false, false, nil))
-		must(channel.QueueDeclare(r["queue"], true, false, false, false, amqp.Table{"x-queue-type": "quorum"}))
-		check(channel.QueueBind(r["queue"], r["routing"], r["exchange"], false, nil))
+		r.declare(channel)
 	case "publish":
 		return r.publish(channel)
 	case "consume":
@@ -119,6 +128,12 @@ func (r request) run() (answer string) {
 		return string((<-answers).Body)
 	case "channels":
 		r.channels(connection)
+	case "listen":
+		r.declare(channel)
+		for got := range must(channel.Consume(r["queue"], "", true, false, false, false, nil)) {
+			fmt.Println("=>", string(got.Body))
+		}
+		return "error the consumer has ended"
 	}
 	return "done"
 }
@@ -126,7 +141,7 @@ func (r request) run() (answer string) {
 func main() {
 	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
 		r := request{}
-		for _, field := range strings.Split(lines.Text(), "\t") {
+		for field := range strings.SplitSeq(lines.Text(), "\t") {
 			name, value, _ := strings.Cut(field, "=")
 			r[name] = value
 		}

@@ -8,7 +8,7 @@ import (
 	"os"
 	"time"
 
-	rabbithole "github.com/michaelklishin/rabbit-hole/v2"
+	rabbithole "github.com/michaelklishin/rabbit-hole/v3"
 )
 
 const vhost = "go/http"
@@ -96,7 +96,8 @@ var checks = []check{
 			},
 			func() error {
 				user, err := c.GetUser("gopher")
-				return expect("user", err == nil && len(user.Tags) == 2 && user.PasswordHash != "", err)
+				return expect("user", err == nil && len(user.Tags) == 2 && user.PasswordHash != nil &&
+					*user.PasswordHash != "", err)
 			},
 			func() error {
 				return sent(c.UpdatePermissionsIn(vhost, "gopher", rabbithole.Permissions{
