@@ -81,7 +81,7 @@ class Received:
 
 @dataclasses.dataclass
 class Sender:
-    client: "Client"
+    client: Client
     link: proton.Sender
 
     def start(self, message: Message | bytes) -> Delivery:
@@ -108,14 +108,14 @@ class Sender:
 
 @dataclasses.dataclass
 class Receiver:
-    client: "Client"
+    client: Client
     link: proton.Receiver
 
     @property
     def address(self) -> str:
         return self.link.remote_source.address
 
-    def grant(self, credit: int) -> "Receiver":
+    def grant(self, credit: int) -> Receiver:
         self.link.flow(credit)
         self.client.flush()
         return self

@@ -55,7 +55,6 @@ class Reading(contextlib.ExitStack):
     def begin(self) -> None:
         folder = pathlib.Path(self.enter_context(tempfile.TemporaryDirectory(prefix="coney-golden-")))
         with tarfile.open(self.archive) as packed:
-            packed.extraction_filter = getattr(tarfile, "data_filter", None)  # Python 3.11.2 has no filters.
             packed.extractall(folder)
         self.writing = Writing(**json.loads((folder / "writing.json").read_text()))
         self.nodes = self.start(self, folder / "files")

@@ -61,6 +61,7 @@ def unknown_vhost():
     try:
         pika.BlockingConnection(parameters)
     except ProbableAccessDeniedError as error:
-        expect(error.args[0], "ConnectionClosedByBroker: (530) 'NOT_ALLOWED - vhost nosuch not found'")
+        expect(error.args[0], "ConnectionClosedByBroker: (530) 'NOT_ALLOWED - vhost nosuch not found' "
+                              f"(host={parameters.host!r}, port={parameters.port})")
         return
     raise AssertionError("an unknown vhost is accepted")

@@ -111,7 +111,7 @@ class Chunk:
     messages: list[bytes]
 
     @classmethod
-    def of(cls, deliver: Fields) -> "Chunk":
+    def of(cls, deliver: Fields) -> Chunk:
         """Reads version 1 of Deliver, and verifies the chunk's checksum and counts."""
         subscription = deliver.number("B")
         _, _, entries, records, time, _, offset, checksum, size, _, _ = deliver.numbers(CHUNK_HEADER)

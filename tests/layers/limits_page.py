@@ -23,7 +23,7 @@ def table(title: str, source: str) -> str:
 
 def main() -> None:
     _, *parts = re.split(r"// ---- (.*) ----\n", (ROOT / "protocols/limits.h").read_text())
-    page = PAGE.read_text().split(MARK)[0] + MARK + "".join(map(table, parts[::2], parts[1::2]))
+    page = PAGE.read_text().split(MARK)[0] + MARK + "".join(map(table, parts[::2], parts[1::2], strict=True))
     if sys.argv[1:] == ["--write"]:
         PAGE.write_text(page)
     elif page != PAGE.read_text():

@@ -57,8 +57,8 @@ def passes(*command: str | pathlib.Path, cwd: pathlib.Path = ROOT) -> bool:
 
 
 def python_tools(cache: pathlib.Path) -> pathlib.Path:
-    """The folder of ruff and mypy, installed again when other versions are asked for."""
-    wanted = (HERE / "requirements.txt").read_text()
+    """The folder of ruff and mypy, installed again when their versions or Python's version change."""
+    wanted = f"# Python {sys.version}\n" + (HERE / "requirements.txt").read_text()
     mark = cache / "requirements.txt"
     if not mark.is_file() or mark.read_text() != wanted:
         subprocess.run([sys.executable, "-m", "venv", "--clear", cache], check=True)

@@ -4,6 +4,7 @@ import pika
 def run(operation, r):
     parameters = pika.URLParameters(r.uri)
     parameters.heartbeat = int(r.heartbeat)
+    parameters.max_inbound_message_body_size = parameters.MAX_INBOUND_MESSAGE_BODY_SIZE_LIMIT
     if r.ca:
         parameters.ssl_options = pika.SSLOptions(r.tls(), r.host)
     with pika.BlockingConnection(parameters) as connection:
