@@ -1,9 +1,11 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(coney VERSION 0.5.0 LANGUAGES C CXX
         DESCRIPTION "AMQP 0-9-1 broker that replaces RabbitMQ without a change to its clients")
 set(coney_version ${PROJECT_VERSION}-dev)  # A release drops the suffix.
 
-set(CMAKE_CXX_STANDARD 20)
+file(STRINGS .python-version coney_python_version)
+set(CMAKE_C_STANDARD 23)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_CXX_SCAN_FOR_MODULES OFF)

@@ -1,7 +1,7 @@
 # Warnings, sanitizers and include root for every target of the project.
-if((CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 12) OR
-   (CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 14))
-  message(FATAL_ERROR "Coney needs GCC 12, Clang 14 or a later version, and found "
+if((CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16) OR
+   (CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 22))
+  message(FATAL_ERROR "Coney needs GCC 16, Clang 22 or a later version, and found "
     "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}.")
 endif()
 find_program(CCACHE ccache)
@@ -50,15 +50,8 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   if(CONEY_HAS_LLD)
     add_link_options(-fuse-ld=lld)  # It links the test programs several times as fast.
   endif()
-  # Clang 19 warns that the std::stable_sort of libstdc++ 12 calls a deprecated function.
-  include(CheckCXXSourceCompiles)
-  set(CMAKE_REQUIRED_FLAGS -Werror=deprecated-declarations)
-  check_cxx_source_compiles("#include <algorithm>\nint main() { int one[1]{}; std::stable_sort(one, one + 1); }"
-    CONEY_SORTS_WITHOUT_WARNING)
-  unset(CMAKE_REQUIRED_FLAGS)
-  if(NOT CONEY_SORTS_WITHOUT_WARNING)
-    target_compile_options(coney_options INTERFACE -Wno-deprecated-declarations)
-  endif()
+  # Boost.Beast 1.81 uses std::aligned_storage, and only Clang warns of that inside a system header.
+  target_compile_options(coney_options INTERFACE -Wno-deprecated-declarations)
 endif()
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_BUILD_TYPE STREQUAL "Release")
   target_compile_options(coney_options INTERFACE -fno-plt -ffunction-sections -fdata-sections)
@@ -70,11 +63,9 @@ math(EXPR megabytes_per_core "${megabytes} / ${cores}")
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND megabytes_per_core GREATER 3500)
   target_compile_options(coney_options INTERFACE --param=ggc-min-heapsize=1500000)
 endif()
-# GCC 12 sees uninitialized members in moved variants and out-of-bounds copies in inlined strings
-# where there are none.
-if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
-  target_compile_options(coney_options INTERFACE -Wno-maybe-uninitialized -Wno-array-bounds
-    -Wno-stringop-overread -Wno-stringop-overflow)
+# GCC sees copies out of bounds in the inlined code of Boost's small_vector, where there are none.
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  target_compile_options(coney_options INTERFACE -Wno-stringop-overread)
 endif()
 
 # coney_precompile(TARGET HEADER...)

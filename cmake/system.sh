@@ -1,11 +1,12 @@
 # Installs what the build and the tests need, choosing packages by what the system offers. `dev` sources this file.
 
-build_packages=(build-essential cmake ninja-build ccache pkgconf libssl-dev libsqlite3-dev libspdlog-dev libfmt-dev
+source cmake/tools.sh
+
+build_packages=(build-essential ninja-build ccache pkgconf libssl-dev libsqlite3-dev libspdlog-dev libfmt-dev
   libcli11-dev libre2-dev libpcre2-dev libisal-dev libmimalloc-dev libgtest-dev libgmock-dev libldap-dev
-  zlib1g-dev libsnappy-dev liblz4-dev libzstd-dev libqpid-proton11-dev python3)
-test_packages=(amqp-specs git openssl python3-venv sqlite3)
+  zlib1g-dev libsnappy-dev liblz4-dev libzstd-dev libqpid-proton11-dev)
+test_packages=(amqp-specs git openssl sqlite3)
 # Programs that may have come from elsewhere, and the package that brings each.
-node_programs=(node:nodejs npm:npm)
 browser_programs=(chromium:chromium)
 
 has_apt() {
@@ -84,11 +85,15 @@ need() {
   exclusively install_packages "${missing[@]}"
 }
 
-# need_programs PROGRAM:PACKAGE...
+# need_programs PROGRAM:PACKAGE...: a program may also be the path of any file, and a package one of the tools.
 need_programs() {
   local entry packages=()
   for entry in "$@"; do
-    command -v "${entry%%:*}" >/dev/null || packages+=("${entry#*:}")
+    if [ -n "${tool_table[${entry#*:}]:-}" ]; then
+      need_tool "${entry#*:}"
+    elif [[ $entry != /* || ! -e ${entry%%:*} ]] && ! command -v "${entry%%:*}" >/dev/null; then
+      packages+=("${entry#*:}")
+    fi
   done
   need "${packages[@]}"
 }
@@ -117,7 +122,7 @@ need_boost() {
   need libboost{,-json,-url,-context}"$version"-dev "$@"
 }
 
-# choose_clang PROGRAM: sets $llvm to the suffix of Clang's programs, such as -19. It is empty on a system without apt.
+# choose_clang PROGRAM: sets $llvm to the suffix of Clang's programs, such as -22. It is empty on a system without apt.
 choose_clang() {
   local version
   llvm=
@@ -161,37 +166,38 @@ install_backported_libraft() {
 need_to_build() { # need_to_build [PACKAGE...]
   need_boost "${build_packages[@]}" "$@"
   need_libraft
-  [ "$dashboard" = OFF ] || need_programs "${node_programs[@]}"
+  need_tools gcc cmake python
+  [ "$dashboard" = OFF ] || need_tools nodejs
 }
 
 # need_for_suites [ARGUMENT...]: the programs that conformance/run needs with these arguments.
 need_for_suites() {
-  need python3 python3-venv openssl
-  local packages
-  packages=$(conformance/run --missing-packages "$@")
+  need openssl
+  need_tools python
+  local needs
+  needs=$(conformance/run --needs "$@")
   # shellcheck disable=SC2086
-  need $packages
-}
-
-# need_from_conda PROGRAM PACKAGE: for a program that Debian lacks, unless it is installed.
-need_from_conda() {
-  PATH=$PATH:$PWD/build/packages/$1/bin
-  ! command -v "$1" >/dev/null || return 0
-  command -v micromamba >/dev/null || { echo "dev: install $1 or micromamba" >&2 && return 1; }
-  micromamba create --yes --quiet --prefix "$PWD/build/packages/$1" -c conda-forge "$2"
+  need_programs $needs
 }
 
 # Unpacks Debian's arm64 libraries into build/packages/arm64. Some cannot be installed beside the system's own.
+# GCC's libraries come from conda-forge, in the version of the system's compiler.
 need_arm64_libraries() {
   need mmdebstrap qemu-user
-  local root=build/packages/arm64 libraries
-  [ ! -d $root ] || return 0
-  libraries=$(printf '%s\n' "${build_packages[@]}" libboost{-json,-url,-context}1.81-dev libstdc++-12-dev | grep -e -dev$)
-  rm -rf $root.download
+  need_tools gcc
+  local root=build/packages/arm64 libraries version
+  version=$(version_of gcc | cut -d . -f 1)
+  [ ! -d "$root/gcc-$version" ] || return 0
+  command -v micromamba >/dev/null || { echo "dev: install micromamba" >&2 && return 1; }
+  libraries=$(printf '%s\n' "${build_packages[@]}" libboost{-json,-url,-context}1.81-dev libc6-dev | grep -e -dev$)
+  rm -rf $root $root.download
   mkdir -p build/packages
   mmdebstrap --variant=extract --architectures=arm64 --skip=check/qemu --include="$libraries libraft-dev/bookworm-backports" \
     bookworm $root.download "deb http://deb.debian.org/debian bookworm"{,-backports}" main"
   local link
   find $root.download -lname '/*' | while read -r link; do ln -sfnr "$root.download$(readlink "$link")" "$link"; done
+  conda_install "$PWD/$root.download/gcc-$version" --platform linux-aarch64 --no-deps \
+    {libgcc,libstdcxx}{,-devel_linux-aarch64}"=$version"
+  cp "$root.download/gcc-$version"/lib/lib{stdc++.so.6,gcc_s.so.1} --remove-destination $root.download/lib/aarch64-linux-gnu
   mv $root.download $root
 }

@@ -42,10 +42,15 @@ class Plan:
         return [each for each in LIBRARIES if (each.language.is_quick or not chosen.quick)
                 and each.name in (chosen.client or [each.name])]
 
-    def missing_packages(self):
+    def installed_suites(self):
         suites = [suite for suite in SUITES if suite.name in self.names]
-        suites += [library.language for library in self.libraries() if "clients" in self.names]
-        return {package for suite in suites for package in suite.missing_packages()}
+        return suites + [library.language for library in self.libraries() if "clients" in self.names]
+
+    def missing_packages(self):
+        return {package for suite in self.installed_suites() for package in suite.missing_packages()}
+
+    def needs(self):
+        return {need for suite in self.installed_suites() for part in (suite, *suite.servers) for need in part.needs}
 
     def of_any_broker(self, target):
         board, chosen = self.board, self.chosen

@@ -67,7 +67,7 @@ def _fingerprint(suite):
 def install(suite):
     """Puts the client's library into the cache unless it is there. InstallFailed with the output."""
     if missing := suite.missing_packages():
-        raise InstallFailed(f"Debian packages are missing: {' '.join(missing)}")
+        raise InstallFailed(f"These packages are missing: {' '.join(missing)}")
     for server in suite.servers:
         server.root()
     mark, due = cache_of(suite) / "installed", _fingerprint(suite)

@@ -5,9 +5,14 @@
 #
 # That compiles the broker. With --build-arg PACKAGE=prebuilt, it takes the package of `./dev package` instead.
 ARG BASE=debian:bookworm-slim
+ARG MICROMAMBA=mambaorg/micromamba:latest
+
+FROM $MICROMAMBA AS micromamba
 
 FROM $BASE AS package
 ARG PACKAGE=compiled
+# With this program, ./dev takes the compiler and the other tools from conda-forge.
+COPY --from=micromamba /bin/micromamba /usr/local/bin/
 COPY . /source
 WORKDIR /source
 RUN case $PACKAGE in \

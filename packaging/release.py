@@ -16,9 +16,10 @@ import third_party
 
 HERE = Path(__file__).resolve().parent
 # Every Debian has these libraries. The archive brings all others.
-IN_EVERY_SYSTEM = re.compile(r"ld-linux|lib(c|m|resolv|gcc_s|stdc\+\+)\.so")
-# These change their names between Debian's releases, so the package brings them. The others get Debian's updates.
-RENAMED = re.compile(r"lib(boost_|fmt|re2|absl_|mimalloc|ldap|lber)")
+IN_EVERY_SYSTEM = re.compile(r"ld-linux|lib(c|m|dl|pthread|rt|resolv)\.so")
+# The package brings these. They change their names between Debian's releases, or Debian's are too old for the
+# compiler. The others get Debian's updates.
+IN_PACKAGE = re.compile(r"lib(boost_|fmt|re2|absl_|mimalloc|ldap|lber|gcc|stdc\+\+)")
 
 
 def output(*words: str | Path, folder: Path | None = None) -> str:
@@ -35,6 +36,8 @@ def add_libraries(prefix: Path, libraries: set[Path]) -> Path:
     own.mkdir(parents=True)
     for library in libraries:
         shutil.copyfile(library, own / library.name)
+        if third_party.is_of_gcc(library):
+            output("strip", "--strip-unneeded", own / library.name)
     for program in files_in(prefix / "bin"):
         # Unlike a RUNPATH, an RPATH also counts for the libraries' own needs.
         output("patchelf", "--force-rpath", "--set-rpath", "$ORIGIN/../lib/coney", program)
@@ -47,7 +50,7 @@ def dependencies_of(root: Path) -> str:
     own = root / "usr/lib/coney"
     found = output("dpkg-shlibdeps", "-O", "--warnings=0", "--ignore-missing-info", f"-l{own}", *files_in(own),
                    *files_in(root / "usr/bin"), folder=root.parent).removeprefix("shlibs:Depends=")
-    return ", ".join(each for each in found.split(", ") if not RENAMED.match(each))
+    return ", ".join(each for each in found.split(", ") if not IN_PACKAGE.match(each))
 
 
 def checksums(algorithm: str, files: list[Path], folder: Path) -> str:
@@ -89,7 +92,7 @@ def make_release(build: Path, folder: Path, scratch: Path) -> list[Path]:
     output("tar", "--create", "--gzip", "--sort=name", "--owner=0", "--group=0", "--file", archive, "--directory",
            scratch, unpacked.name)
 
-    add_libraries(root / "usr", {each for each in libraries if RENAMED.match(each.name)})
+    add_libraries(root / "usr", {each for each in libraries if IN_PACKAGE.match(each.name)})
     return [make_package(root, version, architecture, folder), archive, Path(shutil.copy(listing, folder))]
 
 

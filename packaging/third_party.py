@@ -38,6 +38,17 @@ def debian_part(package: str) -> Part:
     return Part(source, version, main[1] if main else "see its text", text)
 
 
+def is_of_gcc(library: Path) -> bool:
+    return library.name.startswith(("libstdc++.", "libgcc_s."))
+
+
+def gcc_part() -> Part:
+    """These libraries come with the compiler, which need not be Debian's. Their terms are the same."""
+    version = subprocess.check_output(["g++", "-dumpfullversion"], text=True).strip()
+    return Part("gcc", version, "GPL-3+ with the GCC Runtime Library Exception",
+                Path("/usr/share/doc/libstdc++6/copyright"))
+
+
 def dashboard_parts() -> Iterator[Part]:
     for folder, facts in json.loads((WEB / "package-lock.json").read_text())["packages"].items():
         if folder and not facts.get("dev"):
@@ -45,12 +56,13 @@ def dashboard_parts() -> Iterator[Part]:
 
 
 def write_list(libraries: Iterable[Path], documents: Path) -> Path:
-    packages = sorted({package_of(file) for file in [*HEADERS, *libraries]})
-    parts = {part.name: part for part in [*map(debian_part, packages), *dashboard_parts()]}
+    packages = sorted({package_of(file) for file in [*HEADERS, *libraries] if not is_of_gcc(file)})
+    parts = {part.name: part for part in [*map(debian_part, packages), gcc_part(), *dashboard_parts()]}
     shutil.copytree("/usr/share/common-licenses", documents / "licences/common-licenses")
     lines = ["# Third-party parts\n",
              "The directory `licences` has the full terms of each part. The parts are unchanged source packages of",
-             "Debian (`apt-get source NAME=VERSION`), or packages of npm. The table names the licence of most files",
+             "Debian (`apt-get source NAME=VERSION`), or packages of npm. The part gcc is libstdc++ and libgcc_s of",
+             "the compiler, whose sources are at https://gcc.gnu.org. The table names the licence of most files",
              "of each source package. Its library may have another one, such as the LGPL for libidn2.\n",
              "| Part | Version | Main licence |", "|---|---|---|"]
     for part in sorted(parts.values()):

@@ -97,7 +97,7 @@ coney_tests(coney_integration_tests SOURCES ${sources} LIBRARIES coney_broker co
   PRECOMPILED <tests/integration/broker.h> <tests/integration/client.h>)
 
 # The include graph, and that the check finds fault with a tree that is wrong in each way it knows.
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
+find_package(Python3 ${coney_python_version} REQUIRED COMPONENTS Interpreter)
 set(check_layers ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/layers/check_layers.py)
 add_test(NAME layers COMMAND ${check_layers} ${PROJECT_SOURCE_DIR})
 set_tests_properties(layers PROPERTIES LABELS sources)

@@ -62,7 +62,7 @@ waiting_phases=(wire pika mqtt http stomp stream-wire limits golden
   peers streams mqtt-all clients amqp10 stomp-all healthy sameness)
 last_release=dce835a9  # 0.4.0
 
-definitions=(dev cmake/system.sh tests/{phases,folders}.sh tests/runner/{runner,passes}.sh)
+definitions=(dev cmake/{system,tools}.sh tests/{phases,folders}.sh tests/runner/{runner,passes}.sh)
 source tests/marks.sh
 source tests/folders.sh
 source tests/runner/runner.sh
@@ -424,8 +424,7 @@ phase_upgrade() {
 
 phase_pods() {
   need buildah debootstrap iproute2
-  need_from_conda helm kubernetes-helm
-  need_from_conda actionlint actionlint
+  need_tools kubernetes-helm actionlint
   actionlint .github/workflows/*.yml
   package
   with_python_of nodes conformance/pods/check.py build/release/coney_*.deb

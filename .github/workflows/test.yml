@@ -22,6 +22,11 @@ jobs:
         with:
           fetch-depth: 0
           persist-credentials: false
+      # With micromamba, ./dev takes the compiler and the other tools from conda-forge.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
       - run: ./dev ${{ matrix.command }}
         env:
           # The checkout belongs to the runner's user.

@@ -61,13 +61,18 @@ def build(package: pathlib.Path | None, folder: pathlib.Path) -> Image:
     base = buildah("from", "scratch")
     buildah("add", base, folder / "bare", "/")
     buildah("config", "--env", "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", base)
-    if authorities := os.environ.get("NODE_EXTRA_CA_CERTS"):  # Behind a proxy, npm needs them in the image too.
+    if authorities := os.environ.get("NODE_EXTRA_CA_CERTS"):  # Behind a proxy, the image needs them too.
         buildah("add", base, authorities, "/etc/proxy.pem")
-        buildah("config", "--env", "NODE_EXTRA_CA_CERTS=/etc/proxy.pem", base)
+        buildah("config", "--env", "NODE_EXTRA_CA_CERTS=/etc/proxy.pem", "--env", "MAMBA_SSL_VERIFY=/etc/proxy.pem",
+                base)
     buildah("commit", "--rm", base, "localhost/bare")
+    tool = buildah("from", "scratch")
+    # A prebuilt package does not run this program.
+    buildah("add", tool, shutil.which("micromamba") or "/bin/false", "/bin/micromamba")
+    buildah("commit", "--rm", tool, "localhost/micromamba")
     stage = ["--build-arg=PACKAGE=prebuilt"] if package else []
-    buildah("build", "--pull-never", "--build-arg=BASE=localhost/bare", *stage, "--tag=coney",
-            "--file", context / "packaging/Dockerfile", context)
+    buildah("build", "--pull-never", "--build-arg=BASE=localhost/bare", "--build-arg=MICROMAMBA=localhost/micromamba",
+            *stage, "--tag=coney", "--file", context / "packaging/Dockerfile", context)
 
     root = pathlib.Path(buildah("mount", buildah("from", "--pull-never", "localhost/coney")))
     # From here on, names are looked up only in the hosts file of the test.
