@@ -203,7 +203,7 @@ SUITES = (
     Suite("streams", "the stream protocol over raw sockets: permissions, bad input, limits, alarms and restarts",
           (("python3", "check.py", "--quick"), ("python3", "check.py", "--slow")), own_brokers=True),
     Suite("stream-go", "the stream protocol: the tests of RabbitMQ's Go client", (("python3", "check.py"),),
-          (("../go-amqp/fetch", "{cache}", "github.com/rabbitmq/rabbitmq-stream-go-client@v1.8.3",
+          (("../go-amqp/fetch", "{cache}", "github.com/rabbitmq/rabbitmq-stream-go-client@v1.10.1",
             "./pkg/stream", "./pkg/ha", "./pkg/integration_test"), ("./lengthen", "{cache}")),
           ("../go-amqp/fetch", "lengthen"), ("go:go", *NEEDS_ISOLATION), _GO_OF_TESTS, patience=1800,
           listeners=("stream",),

@@ -19,7 +19,7 @@ from typing import Any, NamedTuple
 from brokers import ROOT, BrokerFailed
 from stream_brokers import Nodes
 
-PERFTEST_VERSION = "v1.8.3"
+PERFTEST_VERSION = "v1.10.1"
 _PERFTEST_MODULE = f"github.com/rabbitmq/rabbitmq-stream-go-client@{PERFTEST_VERSION}"
 PATIENCE = 30  # Seconds.
 # perfTest declares its stream with these arguments, and ends if the stream exists with others.
@@ -128,7 +128,7 @@ class _Sample(NamedTuple):
     broker_cpu: float  # Seconds.
     client_cpu: float
 
-    def since(self, earlier: "_Sample") -> Result:
+    def since(self, earlier: _Sample) -> Result:
         messages = self.messages - earlier.messages
         if messages <= 0:
             raise BrokerFailed("perfTest has counted no messages")

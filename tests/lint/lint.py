@@ -110,8 +110,8 @@ def units(folders: list[list[str]], flags: tuple[str, ...], build: pathlib.Path)
 
 
 def mark_of(name: str) -> pathlib.Path:
-    """This file exists if the source has passed with the same content and the same checks."""
-    checks = (ROOT / ".clang-tidy").read_bytes()
+    """This file exists if the source has passed with the same content, the same checks and the same Clang."""
+    checks = (ROOT / ".clang-tidy").read_bytes() + (ROOT / "cmake/clang.cmake").read_bytes()
     return PASSED / hashlib.sha256(checks + name.encode() + (ROOT / name).read_bytes()).hexdigest()
 
 

@@ -3,6 +3,8 @@ import { spawn } from 'node:child_process';
 import { consume } from '../support/consumer.mjs';
 
 const kShop = '/queues/%2F/';
+// `./dev test pika` creates this virtual environment.
+const kPython = new URL('../../../../build/conformance/pika/venv/bin/python', import.meta.url).pathname;
 
 export async function fill(broker) {
   const put = (path, body) => broker.api('PUT', path, body);
@@ -39,10 +41,10 @@ export async function fill(broker) {
   for (const account of ['ann', 'ann', 'ann', 'bob', 'bob']) await publish('amq.default', 'jobs', { job: 'export' }, { headers: { account } });
   for (const minutes of [30, 40, 600]) await publish('amq.default', 'jobs', { job: 'remind' }, { headers: { eta: Date.now() + minutes * 60_000 } });
   const worker = await consume(broker, ['jobs'], { name: 'worker' });
-  const load = spawn('/usr/bin/python3', [new URL('load.py', import.meta.url).pathname, String(broker.amqpPort)], { stdio: ['pipe', 'pipe', 'inherit'] });
+  const load = spawn(kPython, [new URL('load.py', import.meta.url).pathname, String(broker.amqpPort)], { stdio: ['pipe', 'pipe', 'inherit'] });
   await new Promise((ready, failed) => {
     load.stdout.once('data', ready);
-    load.once('exit', () => failed(new Error('the clients ended; is python3-pika installed?')));
+    load.once('exit', () => failed(new Error('the clients have ended')));
   });
   return {
     end: async () => {
