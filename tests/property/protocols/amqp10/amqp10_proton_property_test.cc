@@ -18,6 +18,13 @@ namespace {
 
 using ProtonData = std::unique_ptr<pn_data_t, decltype(&pn_data_free)>;
 
+template <typename T>
+T bytes_as(std::string_view bytes) {
+  T value{};
+  bytes.copy(value.bytes, sizeof value.bytes);
+  return value;
+}
+
 ProtonData new_data() {
   return {pn_data(0), pn_data_free};
 }
@@ -126,7 +133,7 @@ class TwinValues {
       case 6:
         return put_text(pn_data_put_symbol, &Writer::symbol);
       case 7:
-        pn_data_put_uuid(data_, amqp::wire::load<pn_uuid_t>(sixteen.data()));
+        pn_data_put_uuid(data_, bytes_as<pn_uuid_t>(sixteen));
         return to_.uuid(sixteen);
       case 8:
         pn_data_put_char(data_, small % 0xd800);
@@ -138,7 +145,7 @@ class TwinValues {
         pn_data_put_decimal64(data_, number);
         return put_encoded(encodings::fixed(code::kDecimal64, number));
       default:
-        pn_data_put_decimal128(data_, amqp::wire::load<pn_decimal128_t>(sixteen.data()));
+        pn_data_put_decimal128(data_, bytes_as<pn_decimal128_t>(sixteen));
         return put_encoded(static_cast<char>(code::kDecimal128) + sixteen);
     }
   }
