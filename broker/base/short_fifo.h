@@ -13,7 +13,7 @@ namespace coney {
 template <typename T>
 class ShortFifo {
  public:
-  using Iterator = typename std::vector<T>::iterator;
+  using Iterator = std::vector<T>::iterator;
 
   auto begin() { return elements_.begin() + gone_; }
   auto begin() const { return elements_.begin() + gone_; }

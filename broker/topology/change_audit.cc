@@ -43,7 +43,7 @@ auto record_or_null(const Object* object) {
   return object ? object->record : nullptr;
 }
 template <typename Map>
-typename Map::mapped_type value_or_null(const Map& map, const typename Map::key_type& key) {
+Map::mapped_type value_or_null(const Map& map, const typename Map::key_type& key) {
   const auto found = map.find(key);
   return found == map.end() ? nullptr : found->second;
 }

@@ -24,7 +24,7 @@
     }                                                                                        \
     coney::sim::os::scheduler().count_system_call();                                         \
   } while (false);                                                                           \
-  CONEY_SYSTEM_CALL(__COUNTER__)
+  CONEY_SYSTEM_CALL(__LINE__)
 
 #define PASS_ON(name, ...) PASS_ON_IF(!coney::sim::os::is_simulated(), name, __VA_ARGS__)
 

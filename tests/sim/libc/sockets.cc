@@ -207,7 +207,7 @@ int getsockopt(int fd, int level, int name, void* value, socklen_t* size) noexce
 
 int getaddrinfo(const char* host, const char* service, const addrinfo* hints, addrinfo** found) {
   PASS_ON(getaddrinfo, host, service, hints, found);
-  Address address{.port = static_cast<std::uint16_t>(service ? std::atoi(service) : 0)};
+  Address address{.port = static_cast<std::uint16_t>(service ? std::stoi(service) : 0)};
   if (in_addr literal{}; inet_pton(AF_INET, host, &literal) == 1) {
     address.host = ntohl(literal.s_addr);
   } else if (const Machine* machine = coney::sim::os::system().find_machine(host)) {
