@@ -168,7 +168,8 @@ def with_mqtt():
         device.publish("ask", "question", response_topic="answers/a b", correlation_data=b"\xff")
         request = take(client, "requests").message
         expect(bytes(request.body), b"question")
-        send(client, request.reply_to, durable(b"answer", correlation_id=request.correlation_id))
+        # Proton returns a binary id as a view, but drops an id that it is given as one.
+        send(client, request.reply_to, durable(b"answer", correlation_id=bytes(request.correlation_id)))
         reply = device.take()
         expect((reply.payload, reply.qos, reply.properties["correlation_data"]), (b"answer", 1, b"\xff"))
 

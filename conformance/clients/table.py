@@ -36,7 +36,7 @@ _GO = dataclasses.replace(next(suite for suite in SUITES if suite.name == "go"),
 _JVM = Suite("clients/jvm", "Java",
              ("java", "-XX:TieredStopAtLevel=1", "-cp", "{cache}/classes:{cache}/lib/*", "Driver"),
              (*INSTALL_MAVEN, ("../../java/compile", "{cache}")),
-             (".", "../../pom.xml", "../../java/compile"), NEEDS_JAVA, is_quick=False)
+             ("pom.xml", ".", "../../pom.xml", "../../java/compile"), NEEDS_JAVA, is_quick=False)
 _RUST = Suite("clients/rust", "Rust", ("{cache}/debug/driver",),
               (("cargo", "build", "--quiet", "--locked", "--target-dir", "{cache}"),), ("Cargo.toml", "."),
               ("cargo:rust", "pkg-config:pkg-config"), is_quick=False)

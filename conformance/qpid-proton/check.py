@@ -1,4 +1,4 @@
-"""A first tutorial with Debian's Qpid Proton for Python; prints TAP."""
+"""A first tutorial with Qpid Proton for Python; prints TAP."""
 
 import contextlib
 import os
@@ -58,8 +58,13 @@ def take(receiver, count):
     return messages
 
 
+def body_of(message):
+    """Proton returns a binary body as a view, which lasts only as long as the message."""
+    return bytes(body) if isinstance(body := message.body, memoryview) else body
+
+
 def bodies(receiver, count):
-    return [message.body for message in take(receiver, count)]
+    return [body_of(message) for message in take(receiver, count)]
 
 
 class Hello(MessagingHandler):
@@ -102,7 +107,7 @@ def work_queue():
         for task in b"first", b"second":
             sender.send(durable(task))
         quitter, steady = scene.connect(), scene.connect().create_receiver(address, credit=0)
-        expect(quitter.create_receiver(address, credit=0).receive().body, b"first")
+        expect(body_of(quitter.create_receiver(address, credit=0).receive()), b"first")
         expect(bodies(steady, 1), [b"second"])
         quitter.close()
         again = take(steady, 1)[0]

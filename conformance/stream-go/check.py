@@ -10,7 +10,8 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 from conformance import ginkgo
 
 CACHE = pathlib.Path(os.environ["CONFORMANCE_CACHE"])
-LEFT_OUT = "Connection No Endpoint|not reachable end-points|parses all parameters"  # These three name other hosts.
+# Three tests name other hosts, and the last one skips itself unless the broker is RabbitMQ 4.4.
+LEFT_OUT = "Connection No Endpoint|not reachable end-points|parses all parameters|with parameter SetInitialOffset"
 
 specs = [spec for package in ("stream", "ha", "integration_test")
          for spec in ginkgo.run(CACHE / "tests" / f"{package}.test", CACHE / "sources" / "pkg" / package,
