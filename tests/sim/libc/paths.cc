@@ -139,6 +139,19 @@ int fstat(int fd, struct stat* status) noexcept {
 }
 int fstat64(int, struct stat64*) noexcept __attribute__((alias("fstat")));
 
+// Libraries that were built for a glibc before 2.33, such as conda-forge's libstdc++, call these.
+// NOLINTBEGIN(bugprone-reserved-identifier)
+int __xstat(int /*version*/, const char* path, struct stat* status) noexcept {
+  return stat(path, status);
+}
+int __lxstat(int /*version*/, const char* path, struct stat* status) noexcept {
+  return lstat(path, status);
+}
+int __fxstat(int /*version*/, int fd, struct stat* status) noexcept {
+  return fstat(fd, status);
+}
+// NOLINTEND(bugprone-reserved-identifier)
+
 int access(const char* path, int mode) noexcept {
   PASS_ON(access, path, mode);
   struct stat ignored{};
