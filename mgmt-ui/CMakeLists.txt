@@ -22,8 +22,6 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # for a header, in which a coroutine's frame must not have local types.
   set_source_files_properties(http/server/session.cc PROPERTIES COMPILE_OPTIONS
     "-Wno-mismatched-new-delete;-Wno-subobject-linkage")
-  # GCC 14 takes an empty std::optional for an uninitialized one.
-  set_source_files_properties(features/alerts/current_findings.cc PROPERTIES COMPILE_OPTIONS -Wno-maybe-uninitialized)
 endif()
 # It makes the rows of long lists.
 coney_batch(coney_management resources rabbitmq/resources features/dashboard features/mqtt features/operations

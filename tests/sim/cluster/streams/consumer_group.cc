@@ -1,6 +1,8 @@
 #include "tests/sim/cluster/streams/consumer_group.h"
 
 #include <list>
+#include <memory>
+#include <vector>
 
 #include "tests/sim/cluster/streams/stream_checks.h"
 #include "tests/sim/cluster/streams/stream_reader.h"
@@ -209,7 +211,7 @@ Time Group::draw_delay(Dice& dice, Temper temper) const {
 
 // A member subscribes again to a stream that it has lost, and keeps its other subscriptions.
 bool Group::attend(Dice& dice, StreamClient& client, Temper temper, Time leaves_at) {
-  std::deque<std::optional<Seat>> seats(shares_.size());
+  std::vector<std::unique_ptr<Seat>> seats(shares_.size());
   try {
     while (!has_ended() && (now() < leaves_at || now() >= world_.busy_until)) {
       auto seat = seats.begin();
@@ -219,9 +221,9 @@ bool Group::attend(Dice& dice, StreamClient& client, Temper temper, Time leaves_
           seat->reset();
         }
         if (!*seat)
-          seat->emplace(world_, client, share, properties_,
-                        [&] { return draw_delay(dice, temper); });
-        if (*seat) (*seat)->work();
+          *seat = std::make_unique<Seat>(world_, client, share, properties_,
+                                         [&] { return draw_delay(dice, temper); });
+        (*seat)->work();
         ++seat;
       }
       client.serve(now() + (world_.is_audited ? 200ms : 50ms));
@@ -232,7 +234,7 @@ bool Group::attend(Dice& dice, StreamClient& client, Temper temper, Time leaves_
     throw;
   }
   if (dice.one_in(2)) return false;
-  for (std::optional<Seat>& seat : seats) {
+  for (const std::unique_ptr<Seat>& seat : seats) {
     if (seat) seat->leave();
   }
   return true;
