@@ -55,7 +55,7 @@ LIBRARIES = (
     Library("Vert.x", _JVM, "WithVertx",
             _NO_TX | _OWN_CHANNELS | _NO_RETURNS | {"100 MiB": "The client limits a message to 64 MiB."},
             "vertx-rabbitmq-client"),
-    Library("amqplib", _NODE, "amqplib", _NO_TX | _NO_RECOVERY),
+    Library("amqplib", _NODE, "amqplib", _NO_TX),
     Library("@cloudamqp/amqp-client", _NODE, "cloudamqp"),
     Library("rabbitmq-client", _NODE, "rabbitmq-client"),
     Library("amqp-connection-manager", _NODE, "connection-manager", _NO_TX),

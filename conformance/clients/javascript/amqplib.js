@@ -3,6 +3,7 @@ const amqp = require('amqplib');
 const REPLIES = 'amq.rabbitmq.reply-to';
 
 exports.run = async (operation, r) => {
+  if (operation === exports.listen) return operation(r);
   const connection = await amqp.connect(r.url, { ...r.tls, noDelay: true });
   connection.on('error', () => {});
   try {
@@ -54,4 +55,17 @@ exports.channels = async (_, r, connection) => {
     each.sendToQueue(r.queue, Buffer.from('x'));
     await each.close();
   }
+};
+
+// The client recovers only the connection, and calls `setup` for the rest.
+exports.listen = async (r) => {
+  const setup = async (model) => {
+    const channel = await model.createChannel();
+    channel.on('error', () => {});
+    await exports.declare(channel, r);
+    await channel.consume(r.queue, (message) => message && r.say(message.content), { noAck: true });
+  };
+  const connection = await amqp.connect(r.url, { ...r.tls, recovery: { maxDelay: 1000, setup } });
+  connection.on('error', () => {});
+  await r.forEver();
 };

@@ -19,9 +19,7 @@ function serve(make, pattern, options, handle) {
   const server = make(ServerRMQ, { ...options, maxMessageSize: 2 ** 27, deserializer: { deserialize: (data) => ({ pattern, data }) } });
   server.addHandler(pattern, async (_, context) => handle(context), true);
   return new Promise((resolve, reject) => {
-    // It says that it listens before the broker has answered, and tells errors to its channel alone.
-    server.listen((error) => (error ? reject(error) : resolve(server.channel.waitForConnect().then(() => server.channel.checkExchange('amq.direct')).then(() => {}))));
-    server.unwrap().once('connect', () => server.channel.on('error', reject));
+    server.listen((error) => (error ? reject(error) : resolve()));
   });
 }
 
