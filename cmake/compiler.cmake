@@ -17,6 +17,10 @@ if(CCACHE)
   set(CMAKE_C_COMPILER_LAUNCHER ${launcher})
 endif()
 
+# conda-forge's libstdc++ is configured for a glibc without this function. Its condition variables would
+# wait by the wall clock, so a step of that clock would delay every timer of a thread, such as a sync.
+add_compile_definitions($<$<COMPILE_LANGUAGE:CXX>:_GLIBCXX_USE_PTHREAD_COND_CLOCKWAIT=1>)
+
 add_library(coney_options INTERFACE)
 target_include_directories(coney_options INTERFACE ${PROJECT_SOURCE_DIR})
 target_compile_options(coney_options INTERFACE -Wall -Wextra -Wpedantic -Wshadow -Wnon-virtual-dtor

@@ -140,10 +140,12 @@ int pthread_cond_wait(pthread_cond_t* condition, pthread_mutex_t* mutex) {
   return wait(condition, mutex, kNever);
 }
 
-// Asio, the only caller, sets its condition variables to the monotonic clock.
+// A timeout must not depend on the wall clock, which may be set back.
 int pthread_cond_timedwait(pthread_cond_t* condition, pthread_mutex_t* mutex,
                            const timespec* time) {
   PASS_ON(pthread_cond_timedwait, condition, mutex, time);
+  constexpr unsigned kIsMonotonic = 2;  // Here glibc notes the clock of pthread_cond_init().
+  if ((condition->__data.__wrefs & kIsMonotonic) == 0) unsupported("waits by the wall clock");
   return wait(condition, mutex, deadline_of(CLOCK_MONOTONIC, *time));
 }
 
