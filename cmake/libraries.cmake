@@ -6,13 +6,17 @@ if(NOT PKG_CONFIG_FOUND)
   message(FATAL_ERROR "Coney needs pkg-config to find its libraries (Debian package pkgconf).")
 endif()
 
-# coney_lacks(WHAT FOUND DEBIAN_PACKAGE)
-# FOUND is the version that does not fit, or empty.
-function(coney_lacks what found package)
+# coney_lacks(WHAT FOUND [DEBIAN_PACKAGE])
+# FOUND is the version that does not fit, or empty. A tool has no package, because Debian's is too old.
+function(coney_lacks what found)
   if(found STREQUAL "")
     set(found "none")
   endif()
-  set_property(GLOBAL APPEND PROPERTY coney_lacks "  ${what}: found ${found} (Debian package ${package})")
+  set(source "see Tools in docs/building.md")
+  if(ARGN)
+    set(source "Debian package ${ARGN}")
+  endif()
+  set_property(GLOBAL APPEND PROPERTY coney_lacks "  ${what}: found ${found} (${source})")
 endfunction()
 
 # coney_find_module(MODULE OLDEST DEBIAN_PACKAGE)

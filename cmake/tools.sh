@@ -25,7 +25,7 @@ conda_install() {
   rm -rf "$1"
   micromamba create --yes --quiet --root-prefix "$tool_folder/downloads" --prefix "$1" \
     --override-channels --channel conda-forge "${@:2}" >&2 && return
-  echo "dev: micromamba could not install ${*:2}" >&2
+  echo "dev: micromamba could not install ${*:2}. Install that yourself, and put it on the PATH." >&2
   return 1
 }
 
