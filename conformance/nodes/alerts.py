@@ -71,6 +71,8 @@ def once():
         second.ctl("set_alert_target", "hook", hook.url)
         alarm(third, True)
         eventually("the finding about the target", lambda: rows(second, "list_findings", "alerts_failing"))
+        # The reporter looks every five seconds, and the next retry could end the finding before that.
+        eventually("its record", lambda: rows(second, "list_past_findings", "alerts_failing"))
         hook.status = 200
         eventually("the delivery", lambda: rows(third, "list_alert_targets")[0]["succeeded_at"])
         eventually("a later alert", lambda: "resolved" in heard(hook, "alerts_failing", "hook"))
