@@ -55,8 +55,8 @@ class Build(unittest.TestCase):
         self.assertIn("spdlog 1.10 or later: found none (Debian package libspdlog-dev)", output)
         self.assertIn("sqlite3 3.40 or later: found 3.8.2 (Debian package libsqlite3-dev)", output)
         self.assertIn("libraft 0.22.1 exactly, as a static library: found 0.23.0", output)
-        self.assertIn("Node.js 26 or later, for the dashboard: found 16.20.2", output)
-        self.assertEqual(output.count("(Debian package"), 4)
+        self.assertIn("Node.js 26 or later, for the dashboard: found 16.20.2 (see Tools in docs/building.md)", output)
+        self.assertEqual(output.count(": found "), 4)
 
     def test_a_libraft_that_frees_other_memory_is_refused_whatever_its_version(self):
         source, library = self.write("lib/step.c", FREEING_STEP), self.folder / "lib/libraft.a"
