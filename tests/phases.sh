@@ -344,6 +344,7 @@ phase_simulator-long() {
   build/gate/bin/coney-sim cluster --from 95985 --seeds 1 --mixed  # A session ended with an old record.
   build/gate/bin/coney-sim cluster --from 101751 --seeds 1 --mixed  # Each get read a whole backlog again.
   build/gate/bin/coney-sim cluster --from 308606597 --seeds 1 --delivery  # A chunk lacked an announcement.
+  build/gate/bin/coney-sim cluster --from 980809782 --seeds 1 --delivery  # A head on disk escaped a length limit.
 }
 
 phase_crash-long() {

@@ -208,6 +208,7 @@ void QueueCore::refuse(MessageRef message) {
 void QueueCore::lane_has_more() {
   constexpr std::uint64_t kLongestRead = 1000;  // Milliseconds.
   finish_deaths();
+  if (drops_first_) shorten_after_return();
   dispatch_as_of(std::max(kept_waiting_from_, clock_.now() - std::min(clock_.now(), kLongestRead)));
   if (!consumers_await_disk()) kept_waiting_from_ = UINT64_MAX;
   if (limit_.is_set()) shorten();
@@ -260,6 +261,7 @@ inline void QueueCore::deliver_all() {
   };
   do {
     choice_.update(leads_);
+    if (awaits_head_to_drop()) return;
     if (!stopped_) deliver_all<true>();
   } while (!idle_ && choice_.sorter() && is_wanted() && offer_next());
   choice_.expiry_of(choice_.oldest(), clock_);  // This asks the disk for the message if need be.

@@ -305,6 +305,7 @@ class QueueCore final : private LaneOwner {
   void make_ready(MessageLane& lane, QueuePosition place, Entry& entry, bool was_seen = true);
   void shorten();
   void shorten_after_return();
+  bool awaits_head_to_drop();
   void drop_what_may_not_stay();
   void stop_or_go_on();
   void serve_again();
@@ -328,6 +329,7 @@ class QueueCore final : private LaneOwner {
   bool idle_ = false;     // held, or another leads
   bool stopped_ = false;  // idle or paused
   bool defers_deaths_ = false;
+  bool drops_first_ = false;  // A return may have exceeded the length limit.
   std::int64_t delivery_limit_ = -1;
   std::uint64_t dead_ = 0;                 // kept until release_dead()
   std::optional<QueuePosition> arriving_;  // During place().

@@ -229,6 +229,7 @@ void QueueCore::shorten() {
 // A returned message that the budget has evicted is dropped without its content. Otherwise a
 // consumer would get it as soon as it has been read.
 void QueueCore::shorten_after_return() {
+  drops_first_ = choice_.sorter() != nullptr;
   for (shorten(); limit_.drops_head() && !idle_ && !is_measuring(); shorten()) {
     MessageLane* const lane = lanes_.next_returned();
     Candidate head;
@@ -241,6 +242,14 @@ void QueueCore::shorten_after_return() {
         !let_die(head, DeathReason::kMaxLength))
       return;
   }
+}
+
+// A shelved head has to be read before it can be dropped, and consumers wait for that.
+bool QueueCore::awaits_head_to_drop() {
+  if (!std::exchange(drops_first_, false) || !limit_.drops_head() || idle_) return false;
+  if (!limit_.is_exceeded_by(length(), ready_bytes())) return false;
+  const Candidate head = choice_.oldest();
+  return drops_first_ = head && !choice_.load(head);
 }
 
 // The sorter is about to correct the sizes of shelved messages, which may be too high.
