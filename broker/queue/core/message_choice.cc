@@ -158,6 +158,31 @@ Candidate MessageChoice::oldest_sorted() {
   return highest && highest->has_next() ? Candidate{highest, highest->peek()} : Candidate{};
 }
 
+Candidate MessageChoice::parked_behind(Candidate message) {
+  const QueuePosition next = message.lane->parking()->parked.next(message.place + 1);
+  if (next != PositionBits::kNone) return {message.lane, next};
+  if (message.lane->fresh_count() != 0) return {};
+  const QueueLevel above = level_of(lanes_.position(*message.lane, message.place));
+  MessageLane* below = nullptr;
+  lanes_.for_each([&](QueueLevel level, MessageLane& lane) {
+    if (!below && level < above && lane.parked_count() + lane.fresh_count() != 0) below = &lane;
+  });
+  if (!below || below->parked_count() == 0) return {};
+  return {below, below->parking()->parked.first()};
+}
+
+Candidate MessageChoice::oldest_displaced() {
+  if (displaced_count() == 0) return {};
+  const PositionBits& displaced = sorter_->displaced();
+  const QueueLevel highest = level_of(*displaced.previous(PositionBits::kNone));
+  const QueuePosition position = displaced.next(at_level(highest, 0));
+  return {&lanes_.of(position), place_of(position)};
+}
+
+std::uint64_t MessageChoice::displaced_count() const {
+  return sorter_ ? sorter_->displaced().size() : 0;
+}
+
 bool MessageChoice::load(Candidate message) {
   if (!sorter_ || message.lane->want(message.place)) return true;
   expiry_ = {};

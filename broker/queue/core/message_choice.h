@@ -93,6 +93,11 @@ class MessageChoice {
     MessageLane* const lane = lanes_.next();
     return {lane, lane ? lane->peek() : 0};
   }
+  // The message that becomes oldest() after this parked one, if that is parked too.
+  Candidate parked_behind(Candidate message);
+  // The oldest of MessageSorter::displaced(), and their number.
+  Candidate oldest_displaced();
+  std::uint64_t displaced_count() const;
   // Returns whether the content is in memory, and otherwise asks for it.
   bool load(Candidate message);
   // Is UINT64_MAX for never, and until the message has been read. REQUIRES: it is oldest().

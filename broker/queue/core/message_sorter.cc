@@ -175,6 +175,7 @@ bool MessageSorter::awaits_earlier_offers(std::uint64_t offered) {
 }
 
 void MessageSorter::forget(QueuePosition position, const Message* content) {
+  displaced_.erase(position);
   if (order_.release(position) || uncounted_.erase(position)) return;
   Progress& progress = progress_[level_of(position)];
   progress.due.erase(place_of(position));
@@ -184,6 +185,7 @@ void MessageSorter::forget(QueuePosition position, const Message* content) {
 
 void MessageSorter::forget_parked() {
   for (auto& [level, progress] : progress_) progress.unsorted = progress.due = {};
+  displaced_ = {};
   order_.remove_all_queued();
 }
 

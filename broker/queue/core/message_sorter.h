@@ -53,6 +53,10 @@ class MessageSorter {
   QueuePosition end_of_rivals(QueuePosition position);
   std::string_view key_of(const Message& message);
 
+  // The parked messages that a length limit drops as soon as they have been read. forget() and
+  // forget_parked() take messages out of this set.
+  PositionBits& displaced() { return displaced_; }
+
   // A basic.get waits until the next take(), so a message is offered as soon as it has been read.
   void note_getter(bool waits) { has_getter_ = waits; }
   bool has_getter() const { return has_getter_; }
@@ -92,6 +96,7 @@ class MessageSorter {
   const bool is_quorum_;
   DeliveryOrder order_;
   std::map<QueueLevel, Progress> progress_;
+  PositionBits displaced_;
   PositionBits uncounted_;            // Messages that are out, and that the order lacks.
   std::optional<QueueLevel> behind_;  // The highest lane that is not sorted to its end.
   // The lowest lane that may still hold an unsorted message that keeps its group closed.

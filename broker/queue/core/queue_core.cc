@@ -208,7 +208,7 @@ void QueueCore::refuse(MessageRef message) {
 void QueueCore::lane_has_more() {
   constexpr std::uint64_t kLongestRead = 1000;  // Milliseconds.
   finish_deaths();
-  if (drops_first_) shorten_after_return();
+  drop_displaced();
   dispatch_as_of(std::max(kept_waiting_from_, clock_.now() - std::min(clock_.now(), kLongestRead)));
   if (!consumers_await_disk()) kept_waiting_from_ = UINT64_MAX;
   if (limit_.is_set()) shorten();
@@ -261,9 +261,10 @@ inline void QueueCore::deliver_all() {
   };
   do {
     choice_.update(leads_);
-    if (awaits_head_to_drop()) return;
     if (!stopped_) deliver_all<true>();
   } while (!idle_ && choice_.sorter() && is_wanted() && offer_next());
+  owes_offer_ = choice_.sorter() && limit_.drops_head() && is_wanted() && choice_.has_more() &&
+                (choice_.sorter()->is_behind() || choice_.sorter()->next());
   choice_.expiry_of(choice_.oldest(), clock_);  // This asks the disk for the message if need be.
 }
 
@@ -271,8 +272,11 @@ inline void QueueCore::deliver_all() {
 bool QueueCore::offer_next() {
   const Candidate next = choice_.next_to_offer();
   if (!next) return false;
-  if (is_too_old(next)) return let_die(next, DeathReason::kExpired);
   const QueuePosition position = lanes_.position(*next.lane, next.place);
+  // A displaced message dies here before older ones, so that no client waits for their reads.
+  if (choice_.sorter()->displaced().erase(position) && let_die(next, DeathReason::kMaxLength))
+    return true;
+  if (is_too_old(next)) return let_die(next, DeathReason::kExpired);
   if (Entry* entry = choice_.sorter()->take(position)) {
     choice_.offer(next, *entry);
     if (!deliveries_close_groups()) choice_.sorter()->order().release(position);
@@ -547,6 +551,9 @@ bool QueueCore::survives_return(MessageLane& lane, QueuePosition place, Entry& e
   const bool too_often = delivery_limit_ >= 0 && how == Return::kFailed &&
                          entry.counts().returned > static_cast<std::uint64_t>(delivery_limit_);
   if (too_often) die(lane, place, entry, DeathReason::kDeliveryLimit);
+  // A return displaces nothing while a client waits for the disk, because a queue in memory would
+  // have served that client, and might have room.
+  if (!too_often && !quorum_ && choice_.sorter() && !owes_offer_) ++displacing_returns_;
   return !too_often;
 }
 

@@ -305,7 +305,9 @@ class QueueCore final : private LaneOwner {
   void make_ready(MessageLane& lane, QueuePosition place, Entry& entry, bool was_seen = true);
   void shorten();
   void shorten_after_return();
-  bool awaits_head_to_drop();
+  bool is_too_long() const;
+  void displace_heads(std::uint32_t returns);
+  void drop_displaced();
   void drop_what_may_not_stay();
   void stop_or_go_on();
   void serve_again();
@@ -329,7 +331,9 @@ class QueueCore final : private LaneOwner {
   bool idle_ = false;     // held, or another leads
   bool stopped_ = false;  // idle or paused
   bool defers_deaths_ = false;
-  bool drops_first_ = false;  // A return may have exceeded the length limit.
+  bool owes_offer_ = false;  // The last dispatch left a message that a client had room for.
+  // The returns since the last shorten_after_return() that may each displace a head.
+  std::uint32_t displacing_returns_ = 0;
   std::int64_t delivery_limit_ = -1;
   std::uint64_t dead_ = 0;                 // kept until release_dead()
   std::optional<QueuePosition> arriving_;  // During place().

@@ -213,23 +213,33 @@ void QueueCore::try_delayed_again() {
   serve_again();
 }
 
+// Displaced messages count as gone. Their sizes are unknown, so a limit in bytes is not checked
+// until they have been dropped.
+bool QueueCore::is_too_long() const {
+  const std::uint64_t displaced = choice_.displaced_count();
+  return limit_.is_exceeded_by(length() - displaced, displaced == 0 ? ready_bytes() : 0);
+}
+
 // What is too much goes from the head. When that is paged out it comes back first, unless all that
 // is paged out together has to go and nobody wants to see it.
 void QueueCore::shorten() {
   if (!limit_.drops_head() || idle_) return;
-  if (!limit_.is_exceeded_by(length(), ready_bytes()) || is_measuring()) return;
+  if (!is_too_long() || is_measuring()) return;
   do {
     const Candidate oldest = choice_.oldest();
     if (!(oldest ? choice_.load(oldest) && let_die(oldest, DeathReason::kMaxLength) : drop_paged()))
       break;
-  } while (limit_.is_exceeded_by(length(), ready_bytes()));
+  } while (is_too_long());
   follow_rules();
 }
 
 // A returned message that the budget has evicted is dropped without its content. Otherwise a
 // consumer would get it as soon as it has been read.
 void QueueCore::shorten_after_return() {
-  drops_first_ = choice_.sorter() != nullptr;
+  if (const std::uint32_t returns = std::exchange(displacing_returns_, 0); choice_.sorter()) {
+    displace_heads(returns);
+    drop_displaced();
+  }
   for (shorten(); limit_.drops_head() && !idle_ && !is_measuring(); shorten()) {
     MessageLane* const lane = lanes_.next_returned();
     Candidate head;
@@ -238,18 +248,32 @@ void QueueCore::shorten_after_return() {
     } else if (lane && lane->ready_count() == ready_count()) {
       head = {lane, lane->peek()};
     }
-    if (!head || !head.lane->find(head.place) || !limit_.is_exceeded_by(length(), ready_bytes()) ||
+    if (!head || !head.lane->find(head.place) || !is_too_long() ||
         !let_die(head, DeathReason::kMaxLength))
       return;
   }
 }
 
-// A shelved head has to be read before it can be dropped, and consumers wait for that.
-bool QueueCore::awaits_head_to_drop() {
-  if (!std::exchange(drops_first_, false) || !limit_.drops_head() || idle_) return false;
-  if (!limit_.is_exceeded_by(length(), ready_bytes())) return false;
-  const Candidate head = choice_.oldest();
-  return drops_first_ = head && !choice_.load(head);
+// A shelved head has to be read before it can be dropped, and deliveries would meanwhile take the
+// queue below its limit. So it is *displaced* now and dropped later, and no delivery waits for it.
+// Each of the `returns` displaces at most one head, and shorten() deals with any other excess.
+void QueueCore::displace_heads(std::uint32_t returns) {
+  constexpr std::uint64_t kMostPending = 1024;  // Each call walks past all displaced messages.
+  if (returns == 0 || !limit_.drops_head() || idle_ || !is_too_long() || is_measuring()) return;
+  if (choice_.displaced_count() > kMostPending || !has_room_for_deaths()) return;
+  Candidate head = choice_.oldest();
+  if (!head || !head.lane->is_parked(head.place)) return;
+  for (; head && returns != 0 && is_too_long(); head = choice_.parked_behind(head)) {
+    if (choice_.sorter()->displaced().insert(lanes_.position(*head.lane, head.place))) --returns;
+  }
+}
+
+// Without room for their dead letters, the messages stay, as those in memory do.
+void QueueCore::drop_displaced() {
+  for (Candidate head; !idle_ && (head = choice_.oldest_displaced());) {
+    if (!head.lane->find(head.place) && !choice_.load(head)) return;
+    if (!let_die(head, DeathReason::kMaxLength)) choice_.sorter()->displaced() = {};
+  }
 }
 
 // The sorter is about to correct the sizes of shelved messages, which may be too high.

@@ -391,6 +391,7 @@ bool MessageQueue::is_idle() {
                               wakes_at_uptime_ < host_.uptime() + kNear;
   const PendingLetters* letters = lanes_.pending_letters();
   if (links_ && links_->has_questions()) return false;
+  if (core_.choice().displaced_count() != 0) return false;
   if (core_.choice().sorter() && core_.wants_next() && core_.choice().has_more()) return false;
   return !waits_for_time && !calls_.has_waiting() && !core_.has_dying() &&
          (cache_.rests() || !core_.lanes().is_stalled()) && !core_.defers_deaths() &&

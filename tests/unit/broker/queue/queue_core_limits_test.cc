@@ -1,8 +1,10 @@
 // What a queue does beyond first in, first out: priorities, time to live, length limits, delivery
 // limits, single active consumer, and what becomes of messages that may not stay.
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -684,6 +686,138 @@ TEST(QueueCoreGroups, RequeuedMessageLeadsItsGroupAndWaitsForItsTurn) {
   queue.core.requeue(0, 1, Return::kGivenBack);
   queue.core.acknowledge(2, 1);
   EXPECT_EQ(queue.take_log(), (Log{"1:a0", "1:b0", "1:a0!"}));
+}
+
+// A client holds "a0", "b0" and "c0". The ready messages are "a1" to "a3", which are shelved.
+class QueueCoreShelvedHead : public testing::Test {
+ protected:
+  static constexpr QueuePosition kA0 = 0, kB0 = 4, kC0 = 5;
+
+  void fill(QueueSettings limit) {
+    publish_grouped(queue, {"a0", "a1", "a2", "a3", "b0", "c0"});
+    for (const char* body : {"a0", "b0", "c0"}) ASSERT_EQ(get(), body);
+    for (QueuePosition place = kA0 + 1; place != kB0; ++place) {
+      lane.find(place)->set_stored();
+      disk[place] = lane.find(place)->message;
+      lane.shelve(kC0, place);
+    }
+    limit.order = grouped_by_type().order;
+    limit.dead_letter_exchange = "";
+    queue.core.change_settings(std::make_shared<QueueSettings>(std::move(limit)));
+  }
+  std::string get() { return queue.core.prepare_get(false) ? queue.get(false) : "waits"; }
+  void nack(QueuePosition first, std::uint64_t count = 1) {
+    queue.core.requeue(first, count, Return::kGivenBack);
+  }
+  // Answers all requests to the disk, and returns what the queue has done meanwhile.
+  Log read() {
+    while (const std::optional<QueuePosition> place = lane.next_wanted()) {
+      lane.unshelve(*place, disk.at(*place), {}, false);
+      lane.paged_changed();
+    }
+    return queue.take_log();
+  }
+
+  World queue{grouped_by_type()};
+  MessageLane& lane = queue.core.lanes().lowest();
+  std::map<QueuePosition, MessageRef> disk;
+};
+
+TEST_F(QueueCoreShelvedHead, IsDroppedForAReturnAndNotDelivered) {
+  fill({.max_length = 3});
+  queue.core.acknowledge(kA0, 1);
+  nack(kB0);
+  queue.consume(1);
+  EXPECT_THAT(read(), testing::UnorderedElementsAre("a1 maxlen", "1:a2", "1:b0!"));
+}
+
+TEST_F(QueueCoreShelvedHead, IsDroppedAlthoughTheReturnedMessageHasLeftAgain) {
+  fill({.max_length = 3});
+  nack(kB0);
+  EXPECT_EQ(get(), "b0");
+  EXPECT_EQ(read(), Log{"a1 maxlen"});
+}
+
+TEST_F(QueueCoreShelvedHead, IsDroppedForALimitInBytes) {
+  fill({.max_length_bytes = 6});
+  queue.consume(1);
+  nack(kB0);
+  EXPECT_EQ(read(), (Log{"1:b0!", "a1 maxlen"}));
+}
+
+TEST_F(QueueCoreShelvedHead, TakesTheNextOneAlongForTwoReturnsAtOnce) {
+  fill({.max_length = 3});
+  queue.consume(1);
+  nack(kB0, 2);
+  EXPECT_EQ(read(), (Log{"1:b0!", "1:c0!", "a1 maxlen", "a2 maxlen"}));
+}
+
+TEST_F(QueueCoreShelvedHead, MakesRoomForLaterReturnsBeforeItHasBeenRead) {
+  fill({.max_length = 3});
+  queue.consume(1);
+  for (const QueuePosition position : {kB0, kC0, kA0}) nack(position);
+  EXPECT_EQ(read(), (Log{"1:b0!", "1:c0!", "1:a0!", "a1 maxlen"}));
+}
+
+TEST_F(QueueCoreShelvedHead, KeepsNoPublishedMessageWaiting) {
+  fill({.max_length = 3});
+  queue.consume(1);
+  nack(kB0);
+  publish_grouped(queue, {"d0", "a4"});
+  queue.publish("e0", {.expiration = "0", .type = "e"});
+  EXPECT_EQ(queue.take_log(), (Log{"1:b0!", "1:d0", "1:e0"}));
+  EXPECT_EQ(read(), Log{"a1 maxlen"});
+}
+
+TEST_F(QueueCoreShelvedHead, IsDroppedInsteadOfAnAnnouncedMessage) {
+  fill({.max_length = 3});
+  queue.consume(1);
+  publish_grouped(queue, {"d0"}, true);
+  nack(kB0);
+  queue.core.announced(UINT64_MAX);
+  EXPECT_EQ(read(), (Log{"1:d0", "1:b0!", "a1 maxlen"}));
+}
+
+TEST_F(QueueCoreShelvedHead, StaysIfTheReturnFits) {
+  fill({.max_length = 4});
+  queue.consume(1);
+  nack(kB0);
+  EXPECT_EQ(read(), Log{"1:b0!"});
+}
+
+TEST_F(QueueCoreShelvedHead, StaysIfAConsumerWasAlreadyWaitingForIt) {
+  fill({.max_length = 3});
+  queue.consume(1);
+  queue.core.acknowledge(kA0, 1);
+  nack(kB0);
+  EXPECT_EQ(read(), (Log{"1:a1", "1:b0!"}));
+}
+
+TEST_F(QueueCoreShelvedHead, StaysIfItsDeadLetterHadNoRoomAtTheReturn) {
+  fill({.max_length = 3});
+  queue.consume(1);
+  queue.has_room = false;
+  nack(kB0);
+  queue.has_room = true;
+  EXPECT_EQ(read(), Log{"1:b0!"});
+}
+
+TEST_F(QueueCoreShelvedHead, StaysIfItsDeadLetterHasNoRoomAfterTheRead) {
+  fill({.max_length = 3});
+  queue.consume(1);
+  nack(kB0);
+  queue.has_room = false;
+  EXPECT_EQ(read(), Log{"1:b0!"});
+  EXPECT_EQ(queue.core.ready_count(), 3U);
+  EXPECT_EQ(queue.core.choice().displaced_count(), 0U);
+}
+
+TEST_F(QueueCoreShelvedHead, IsNoDeadLetterAfterAPurge) {
+  fill({.max_length = 3});
+  nack(kB0);
+  queue.core.purge();
+  EXPECT_EQ(queue.core.choice().displaced_count(), 0U);
+  EXPECT_EQ(read(), Log{});
 }
 
 TEST(QueueCoreRate, ConsumersAndGetShareItAndAPauseSavesNothingUp) {
