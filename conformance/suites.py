@@ -111,7 +111,8 @@ SUITES = (
           ("requirements.txt",)),
     Suite("nodes", "several nodes that are one broker, while some are killed or cut off, come and go",
           _scripts("replicated seen upgrade kills"),  # These measure times or rates, or load both processors.
-          INSTALL_PYTHON, ("requirements.txt",), (*NEEDS_TO_BUILD_PROTON, "ip:iproute2", "faketime:faketime"),
+          INSTALL_PYTHON, ("requirements.txt",),
+          (*NEEDS_TO_BUILD_PROTON, "ip:iproute2", "faketime:faketime", "gdb:gdb"),
           patience=600, own_brokers=True,
           side_by_side=_scripts("alerts cluster_backups formation incidents damage guarantees membership operating "
                                 "check backups streams lost_logs lost_majority released moves mqtt_clients "

@@ -14,6 +14,7 @@ from conformance.checks import check, expect, run_all
 from conformance.mqtt import packets
 from conformance.mqtt.packets import Kind, Will
 from conformance.mqtt.stage import LASTING, Place
+from conformance.nodes import breakpoints
 from conformance.nodes.scene import EVERY_NODE, await_view, cluster, cut_off, halted, paused, run, until
 from conformance.nodes.vhosts import across_nodes
 from conformance.streams import stage as streams
@@ -173,6 +174,29 @@ def interrupted_connect(first, second, _third):
         for name, client in late.items():
             client.end()
             expect(first.connect(name, **LASTING).texts(1), ["kept"])
+
+
+def connect_paused_within_turn(first, second, _third):
+    writer, pid = first.connect("writer"), cluster.nodes[1].process.pid
+    for number, (function, at_return) in enumerate([("SessionStore::claim", False), ("age_of_input", True)]):
+        name = f"device-{number}"
+        second.connect(f"early-{number}")
+        with breakpoints.breakpoint_in(pid, f"coney::{function}", at_return=at_return) as await_stop:
+            await_view(EVERY_NODE)
+            late = second.dial()
+            late.write(packets.connect(name, user=f"{first.vhost}:guest", password="guest", session_expiry=600))
+            await_stop()
+            await_view({0, 2})
+            first.connect(name, **LASTING).subscribe(name).disconnect()
+            writer.publish(name, "kept")
+        assert late.wait(Kind.CONNACK).code != 0, f"the CONNECT is accepted after a pause in {function}"
+        await_view(EVERY_NODE)
+        expect(first.connect(name, **LASTING).texts(1), ["kept"])
+
+
+if breakpoints.IS_ALLOWED:
+    across_nodes(Place, "a pause between two readings of a clock lets no CONNECT wipe a newer session")(
+        connect_paused_within_turn)
 
 
 @across_nodes(Place, "a CONNECT that has waited out a very short pause does not wipe a newer session")

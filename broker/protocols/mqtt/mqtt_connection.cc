@@ -184,9 +184,11 @@ bool MqttConnection::is_fresh(Shard::Clock::duration within) {
 std::optional<Shard::Clock::time_point> MqttConnection::arrival_of_publish(std::uint8_t qos,
                                                                            std::string_view topic) {
   if (!shard().is_in_cluster()) return std::nullopt;
+  const Shard::Clock::time_point now = Shard::Clock::now();  // The turn may include a pause.
   const Shard::Clock::duration delay = input_delay(), pause = shard().connections().recent_pause();
   const bool counts_pause = pause > delay && qos != 0 && peer_has_ended(transport().fd());
-  const Shard::Clock::time_point came_at = shard().now() - (counts_pause ? pause : delay);
+  const Shard::Clock::time_point came_at =
+      counts_pause ? shard().now() - pause : std::min(shard().now(), now - delay);
   if (came_at >= accepted_at_ && !has_left_before_connack_) return came_at;
   const bool follows_will = std::hash<std::string_view>()(topic) == earlier_will_topic_;
   return follows_will || !peer_has_ended(transport().fd()) ? accepted_at_ : connect_came_at_;

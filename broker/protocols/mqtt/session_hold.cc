@@ -26,11 +26,15 @@ void SessionHold::claim(SessionRecord wanted, bool clean_start,
                         const std::function<void(bool)>& then) {
   stalls_ = session_.service().stalls(session_.scope().shard().now());
   Shard& shard = session_.scope().shard();
+  // The clocks are read before the age, so that a pause cannot make the CONNECT look younger.
+  const Shard::Clock::time_point made_at = Shard::Clock::now();
+  const std::uint64_t wall_time = shard.wall_time();
   const auto delay = session_.connection().age_of_connect().count();
-  const std::uint64_t came_at = shard.wall_time() - static_cast<std::uint64_t>(delay);
+  const std::uint64_t came_at = wall_time - static_cast<std::uint64_t>(delay);
   nonce_ = nonce_of_claim(came_at, wanted.node, ++claims_of_process);
   const auto claim = std::make_shared<SessionClaim>(
       SessionClaim{session_.client_id(), nonce_, clean_start, std::move(wanted)});
+  claim->made_at = made_at;
   claim->came_at = came_at;
   claim->age = static_cast<std::uint64_t>(delay);
   const bool has_paused = shard.connections().recent_pause().count() != 0;

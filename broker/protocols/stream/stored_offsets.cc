@@ -23,12 +23,13 @@ void StoredOffsets::store(const StoreOffset& request) {
   // The kernel dates only the last frame, so this one may be as old as the pause.
   constexpr std::chrono::milliseconds kMargin{50};
   const ShardConnections& all = client_.shard().connections();
+  const Shard::Clock::time_point now = Shard::Clock::now();  // The turn may include a pause.
   const std::chrono::milliseconds delay = client_.connection().input_delay();
   Offset& state = at->second;
   state.stream = stream->stored_id;
   state.value = request.offset;
   state.is_unsent = true;
-  state.came_at = client_.shard().now() - delay;
+  state.came_at = std::min(client_.shard().now(), now - delay);
   state.follows_pause =
       all.recent_pause() > coney::StoreOffset::kDelayedAfter && delay + kMargin > all.since_pause();
   if (at->second.calls == 0) send(at);
@@ -44,10 +45,11 @@ StoredOffsets::ByNames::iterator StoredOffsets::send(ByNames::iterator offset) {
     state.is_unsent = false;
     ++state.calls;
     coney::StoreOffset call{name, state.value, coney::StoreOffset::Urgency::kPrompt};
-    const auto waited = client_.shard().now() - state.came_at;
+    // In this order, a pause between the two readings cannot make the request look younger.
+    const std::uint64_t wall_time = client_.shard().wall_time();
+    const auto waited = Shard::Clock::now() - state.came_at;
     if (state.follows_pause || waited > coney::StoreOffset::kDelayedAfter) call.note_delay();
-    call.came_at = client_.shard().wall_time() -
-                   static_cast<std::uint64_t>(waited / std::chrono::milliseconds(1));
+    call.came_at = wall_time - static_cast<std::uint64_t>(waited / std::chrono::milliseconds(1));
     if (const auto known = known_.find(offset->first); known != known_.end())
       call.known = known->second;
     if (state.calls > 1) call.known = state.sent;

@@ -6,6 +6,7 @@
 
 #include "broker/base/log/log.h"
 #include "broker/client/submit.h"
+#include "broker/protocols/mqtt/state/measured_wait.h"
 #include "broker/shard/peer_links.h"
 #include "broker/shard/server_context.h"
 #include "broker/shard/shard_queues.h"
@@ -122,10 +123,10 @@ void KeyedLog::add(Write write) {
 
 void KeyedLog::write_newest(const KeyedRecord& record, std::function<void(bool)> then,
                             Arrival came_at) {
-  const auto waited = static_cast<std::uint64_t>(std::max<std::int64_t>(
-      came_at ? (shard_.now() - *came_at) / std::chrono::milliseconds(1) : 0, 0));
+  const auto [uptime, waited] =
+      came_at ? measure_wait(shard_, *came_at) : MeasuredWait{shard_.uptime()};
   add({record.encode(), std::move(then), shard_.is_in_cluster() && may_stamp(),
-       order_.begin(shard_.uptime(), waited, is_loaded_)});
+       order_.begin(uptime, waited, is_loaded_)});
 }
 
 void KeyedLog::set_write_bytes(std::uint64_t bytes) {

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "broker/client/submit.h"
+#include "broker/protocols/mqtt/state/measured_wait.h"
 #include "broker/protocols/mqtt/state/queue_names.h"
 #include "broker/protocols/mqtt/state/session_queues.h"
 #include "broker/shard/peer_links.h"
@@ -223,10 +224,9 @@ void SessionStore::claim(SessionClaim claim,
   if (claiming->claim.is_abandoned) claiming->yields_from = first_epoch_of_last(kRecentSeconds);
   note_holder(*claiming);
   claiming->first_epoch = claiming->seen.epoch;
-  const auto waited = static_cast<std::uint64_t>(std::max<std::int64_t>(
-      (shard_.now() - claiming->claim.made_at) / std::chrono::milliseconds(1), 0));
+  const auto [uptime, waited] = measure_wait(shard_, claiming->claim.made_at);
   const std::uint64_t age = claiming->claim.age + waited;
-  claiming->came_at_uptime = shard_.uptime() - age;
+  claiming->came_at_uptime = uptime - age;
   claiming->is_held_up = age > kHeldUp;
   claiming->unseen_from = first_epoch_of_last(age / 1000 + 1);
   claiming->seen_at -= std::min(claiming->seen_at, waited);
