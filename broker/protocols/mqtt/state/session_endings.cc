@@ -35,6 +35,8 @@ struct SessionEndings::Ending {
   // The record is from this node's index, which may lack later records with the same version.
   bool is_from_index = false;
   bool is_over = false;  // The session has expired.
+  bool has_read_again = false;
+  std::uint64_t seconds = 0;  // From the end of the connection until the log was read.
 };
 
 void SessionEndings::begin(const std::string& client_id, KeyVersion version, SessionRecord record) {
@@ -124,17 +126,25 @@ bool SessionEndings::still_wins(const Ending& ending) const {
          !table_.claiming.contains(ending.client_id);
 }
 
+// The log tells nothing of the time after it was read, in which the client may have come back
+// through another node. So the session's age is taken before that reading.
 void SessionEndings::begin_ending(const EndingPtr& ending) {
+  constexpr std::uint64_t kHeldUp = 400;  // Milliseconds.
   ending_[ending->client_id] = ending;
-  table_.log->catch_up([this, ending](bool is_current) {
+  ending->seconds = seconds_since_end(ending->client_id);
+  table_.log->catch_up([this, ending, read_at = shard_.uptime()](bool is_current) {
     const auto again = [this, ending] { begin_ending(ending); };
     if (!is_current) return table_.after(kSecond, again);
+    // An answer that has waited out a pause lacks the claims of that time.
+    ending->has_read_again = !ending->has_read_again && shard_.uptime() > read_at + kHeldUp;
+    if (ending->has_read_again) return table_.after(0, again);
     const bool is_back = ending->record.is_connected && !is_orphan(ending->record, ending->version);
     if (is_back || !still_wins(*ending)) return end_ending(ending);
     if (ending->is_from_index)
       ending->record = table_.find(ending->client_id).value_or(ending->record);
     if (wills_.has_to_wait(ending->record)) return table_.after(kSecond, again);
-    ending->is_over = seconds_since_end(ending->client_id) >= ending->record.lifetime();
+    ending->seconds = std::min(ending->seconds, seconds_since_end(ending->client_id));
+    ending->is_over = ending->seconds >= ending->record.lifetime();
     publish_due_will(ending);
   });
 }
@@ -144,7 +154,7 @@ void SessionEndings::publish_due_will(const EndingPtr& ending) {
   const std::string& client_id = ending->client_id;
   Countdown countdown(table_.if_alive([this, ending] { store_ending(ending); }));
   if (record.will.empty()) return;
-  if (!ending->is_over && seconds_since_end(client_id) < record.time_of_will()) {
+  if (!ending->is_over && ending->seconds < record.time_of_will()) {
     if (record.is_connected && !record.has_held_will) wills_.show_delayed(client_id, record);
     return;
   }
