@@ -154,7 +154,7 @@ def play(only="", verbose=False):
         for request in recordings.load():
             entry = differences.get(request["id"])
             if request["id"] == "GET /api/shovels":
-                until("the shovel to run", lambda asked=request: "starting" not in replay.ask(asked).text)
+                until("the shovel to run", lambda asked=request: '"running"' in replay.ask(asked).text)
             found = compare.faults(request, replay.ask(request))
             verdict, lines = judge(request, found, entry)
             if not re.search(only, request["id"]):
