@@ -194,7 +194,44 @@ def connect_paused_within_turn(first, second, _third):
         expect(first.connect(name, **LASTING).texts(1), ["kept"])
 
 
+def expiry_paused_within_turn(first, second, _third):
+    writer, pid = first.connect("writer"), cluster.nodes[1].process.pid
+    for number, function in enumerate(["SessionEndings::store_ending", "PermittedCommand::end_of_life"]):
+        name = f"device-{number}"
+        first.connect(name, **LASTING).subscribe(name).disconnect()
+        client = second.connect(name, clean=False, session_expiry=20)
+        with halted(0):
+            client.disconnect()
+            time.sleep(6)  # The first node learns of the end this much later, so the session lasts longer there.
+        with breakpoints.breakpoint_in(pid, f"coney::{function}") as await_stop:
+            await_stop()
+            await_view({0, 2})
+            first.connect(name, **LASTING).subscribe(name).disconnect()
+            expect(writer.publish(name, "kept"), 0)
+        await_view(EVERY_NODE)
+        second.connect(f"later-{number}").subscribe("other")  # Its commands follow the deletion.
+        expect(first.connect(name, **LASTING).texts(1), ["kept"])
+
+
+def will_paused_within_turn(first, second, _third):
+    watcher = first.connect("watcher", **LASTING).subscribe("status")
+    client = second.connect("device", will=Will("status", retain=True))
+    with breakpoints.breakpoint_in(cluster.nodes[1].process.pid, "coney::Wills::publish") as await_stop:
+        await_view(EVERY_NODE)
+        client.drop()
+        await_stop()
+        await_view({0, 2})
+        first.connect("device").publish("status", "back", retain=True)
+        expect(watcher.texts(2), ["gone", "back"])
+    expect(watcher.texts(1), ["gone"])  # A will is routed after it has been stored.
+    expect(first.connect("reader").subscribe("status").texts(1), ["back"])
+
+
 if breakpoints.IS_ALLOWED:
+    across_nodes(Place, "a node that is paused as a session expires deletes nothing that came afterwards")(
+        expiry_paused_within_turn)
+    across_nodes(Place, "a will that has waited out a pause replaces no newer retained message")(
+        will_paused_within_turn)
     across_nodes(Place, "a pause between two readings of a clock lets no CONNECT wipe a newer session")(
         connect_paused_within_turn)
 

@@ -80,9 +80,13 @@ void ClaimRaces::on_change(std::string_view client_id, const KeyedIndex::Entry* 
   Race& race = found->second;
   race.has_won = now && now->version.nonce == race.nonce;
   if (race.has_won) return;
+  if (!now) {  // The claim must not resume a session whose queues have been deleted.
+    std::erase_if(race.rivals, [](const Rival& rival) { return !rival.record.is_expired(); });
+    return;
+  }
   // A rival that has ended in order has dealt with those before it.
   if (!record.is_connected) race.rivals.clear();
-  if (!now || is_same_claim(now->version, race.seen)) return;
+  if (is_same_claim(now->version, race.seen) && !record.is_expired()) return;
   if (!race.rivals.empty() && race.rivals.back().version == now->version) race.rivals.pop_back();
   race.rivals.push_back({now->version, record});
 }

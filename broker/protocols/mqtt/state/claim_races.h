@@ -6,6 +6,7 @@
 // log first, its node may grant it before the higher version displaces it. That rival is then the
 // winner's true predecessor, so the winner waits for its end and decides again. The rival's own
 // records can no longer win, so its node reports the end under a key of its own.
+// An ending that marks the session as expired is a rival too, because it deletes the queues.
 //
 // A node that has to read the whole log again sees only the last record, and so misses the rivals.
 //

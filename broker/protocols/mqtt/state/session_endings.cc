@@ -37,6 +37,7 @@ struct SessionEndings::Ending {
   bool is_over = false;  // The session has expired.
   bool has_read_again = false;
   std::uint64_t seconds = 0;  // From the end of the connection until the log was read.
+  KeyedLog::Arrival decided_at{};
 };
 
 void SessionEndings::begin(const std::string& client_id, KeyVersion version, SessionRecord record) {
@@ -66,7 +67,8 @@ void SessionEndings::watch(const std::string& client_id, const KeyedIndex::Entry
     return;
   }
   Ended& ended = ended_[client_id];
-  if (ended.epoch != entry->version.epoch) ended.since = shard_.uptime();
+  // The node that has marked a session as expired gets its turn to delete it.
+  if (ended.epoch != entry->version.epoch || record.is_expired()) ended.since = shard_.uptime();
   ended.epoch = entry->version.epoch;
   schedule(client_id, ended, next_duty(client_id, record, ended.since));
 }
@@ -135,6 +137,7 @@ void SessionEndings::begin_ending(const EndingPtr& ending) {
   table_.log->catch_up([this, ending, read_at = shard_.uptime()](bool is_current) {
     const auto again = [this, ending] { begin_ending(ending); };
     if (!is_current) return table_.after(kSecond, again);
+    ending->decided_at = Shard::Clock::now();
     // An answer that has waited out a pause lacks the claims of that time.
     ending->has_read_again = !ending->has_read_again && shard_.uptime() > read_at + kHeldUp;
     if (ending->has_read_again) return table_.after(0, again);
@@ -158,7 +161,8 @@ void SessionEndings::publish_due_will(const EndingPtr& ending) {
     if (record.is_connected && !record.has_held_will) wills_.show_delayed(client_id, record);
     return;
   }
-  wills_.publish(record, ending->version, Wills::Cause::kEnding, countdown.add());
+  wills_.publish(record, ending->version, Wills::Cause::kEnding, countdown.add(),
+                 ending->decided_at);
   delete_session_queue(shard_, table_.vhost, will_queue_name(client_id), [] {});
   record.drop_will();
 }
@@ -178,11 +182,30 @@ void SessionEndings::store_ending(const EndingPtr& ending) {
     return table_.write(ending->client_id, version, ending->record, stored);
   }
   if (queues.empty()) return table_.log->write_transient({ending->client_id, version}, stored);
-  const std::string name = queues.front()->record->name;
-  delete_session_queue(shard_, table_.vhost, name, table_.if_alive([this, ending, name] {
-    const bool has_failed = find_queue_in(shard_, table_.vhost, name) != nullptr;
-    table_.after(has_failed ? kSecond : 0, [this, ending] { store_ending(ending); });
-  }));
+  delete_queues(ending, version, queues);
+}
+
+// Another node may have learnt of the end later, and so let the client resume its session, and a
+// deletion may take effect much later. So the ending first has to win with a record that no claim
+// resumes, and a successor then has new queues.
+void SessionEndings::delete_queues(const EndingPtr& ending, KeyVersion version,
+                                   const std::vector<const CatalogQueue*>& queues) {
+  std::vector<QueueDeletion> deletions;
+  deletions.reserve(queues.size());
+  for (const CatalogQueue* queue : queues) deletions.push_back(plan_deletion(shard_, *queue));
+  const auto delete_all = [this, ending, deletions] {
+    if (!still_wins(*ending)) return end_ending(ending);
+    Countdown countdown(table_.if_alive([this, ending] {
+      const bool has_failed = !lasting_queues(shard_, table_.vhost, ending->client_id).empty();
+      table_.after(has_failed ? kSecond : 0, [this, ending] { store_ending(ending); });
+    }));
+    for (const QueueDeletion& deletion : deletions) deletion(countdown.add());
+  };
+  if (!shard_.is_in_cluster()) return delete_all();
+  ending->version = version;
+  ending->record.expire();
+  ending->record.has_queues = true;
+  table_.write(ending->client_id, version, ending->record, delete_all);
 }
 
 // If the ending has given way to a claim that then fails, the timer takes the record up again.

@@ -12,6 +12,7 @@
 #include <set>
 #include <string>
 #include <unordered_map>
+#include <vector>
 
 #include "broker/protocols/mqtt/state/session_table.h"
 #include "broker/protocols/mqtt/state/wills.h"
@@ -58,6 +59,8 @@ class SessionEndings {
   bool still_wins(const Ending& ending) const;
   void publish_due_will(const EndingPtr& ending);
   void store_ending(const EndingPtr& ending);
+  void delete_queues(const EndingPtr& ending, KeyVersion version,
+                     const std::vector<const CatalogQueue*>& queues);
   void end_ending(const EndingPtr& ending);
 
   SessionTable& table_;

@@ -88,6 +88,13 @@ struct SessionRecord {
   std::uint32_t lifetime() const {
     return follows_mosquitto && expiry == 0 && !will.empty() ? will_delay : expiry;
   }
+  // No client can resume such a session, and only its queues are left to delete.
+  bool is_expired() const { return !is_connected && expiry == 0 && will.empty(); }
+  void expire() {
+    is_connected = false;
+    expiry = 0;
+    drop_will();
+  }
 
   std::string encode() const;
   static std::optional<SessionRecord> decode(std::string_view bytes);

@@ -54,7 +54,7 @@ bool Wills::has_to_wait(const SessionRecord& record) const {
 }
 
 void Wills::publish(const SessionRecord& record, KeyVersion version, Cause cause,
-                    std::function<void()> then) {
+                    std::function<void()> then, KeyedLog::Arrival decided_at) {
   const MessageRef message = message_of_will(record, shard_.wall_time());
   if (!message) return then();
   const auto sending = std::make_shared<Sending>(
@@ -63,7 +63,8 @@ void Wills::publish(const SessionRecord& record, KeyVersion version, Cause cause
   if (cause == Cause::kTakeover) owe_soon(sending);
   retained_.put_will(
       record.will_topic, message,
-      [then = table_.if_alive([this, sending] { route(sending); })](bool /*has_won*/) { then(); });
+      [then = table_.if_alive([this, sending] { route(sending); })](bool /*has_won*/) { then(); },
+      decided_at);
 }
 
 void Wills::show_delayed(const std::string& client_id, const SessionRecord& record) {

@@ -36,10 +36,11 @@ class Wills {
 
   // The record has a retained will, and the RetainedStore is full.
   bool has_to_wait(const SessionRecord& record) const;
-  // `then` is called when the record, which has this version, may drop its will.
+  // `then` is called when the record, which has this version, may drop its will. A retained
+  // will is dated at `decided_at`, so after a pause it replaces no newer message.
   // REQUIRES: the record has a will, which the client was allowed to publish.
   void publish(const SessionRecord& record, KeyVersion version, Cause cause,
-               std::function<void()> then);
+               std::function<void()> then, KeyedLog::Arrival decided_at = {});
   // Puts a copy of a delayed will into the queue in which RabbitMQ's operators look for it.
   // Does nothing without SessionRecord::will_queue.
   void show_delayed(const std::string& client_id, const SessionRecord& record);
