@@ -1,5 +1,6 @@
 """A client that has been replaced has no further effect, and no number from a lost history hides a message."""
 
+import concurrent.futures
 import itertools
 import pathlib
 import signal
@@ -194,6 +195,12 @@ def connect_paused_within_turn(first, second, _third):
         expect(first.connect(name, **LASTING).texts(1), ["kept"])
 
 
+def await_deletions(place):
+    """The commands of a new subscriber follow those that the node has sent after its pause."""
+    await_view(EVERY_NODE)
+    place.connect("later").subscribe("other").disconnect()
+
+
 def expiry_paused_within_turn(first, second, _third):
     writer, pid = first.connect("writer"), cluster.nodes[1].process.pid
     for number, function in enumerate(["SessionEndings::store_ending", "PermittedCommand::end_of_life"]):
@@ -208,8 +215,42 @@ def expiry_paused_within_turn(first, second, _third):
             await_view({0, 2})
             first.connect(name, **LASTING).subscribe(name).disconnect()
             expect(writer.publish(name, "kept"), 0)
-        await_view(EVERY_NODE)
-        second.connect(f"later-{number}").subscribe("other")  # Its commands follow the deletion.
+        await_deletions(second)
+        expect(first.connect(name, **LASTING).texts(1), ["kept"])
+
+
+def resumption_paused_within_turn(first, second, third):
+    writer, pids = first.connect("writer"), [node.process.pid for node in cluster.nodes]
+    first.connect("device", **LASTING).subscribe("news").disconnect()
+    client = second.connect("device", clean=False, session_expiry=5)
+    with (breakpoints.breakpoint_in(pids[1], "coney::PermittedCommand::end_of_life") as await_deletion,
+          concurrent.futures.ThreadPoolExecutor() as threads):
+        with breakpoints.breakpoint_in(pids[2], "coney::SessionStore::store_claim") as await_claim:
+            await_view(EVERY_NODE)
+            client.disconnect()
+            attempt = threads.submit(third.attempt, "device", **LASTING)
+            await_claim()
+            await_deletion()
+        client = attempt.result()
+        (third.connect("device", **LASTING) if client.connack.code else client).subscribe("news").disconnect()
+        expect(writer.publish("news", "kept"), 0)
+    await_deletions(second)
+    expect(first.connect("device", **LASTING).texts(1), ["kept"])
+
+
+def end_of_share_paused_within_turn(first, second, _third):
+    writer, pid = first.connect("writer"), cluster.nodes[1].process.pid
+    for number, function in enumerate(["close_if_unused", "PermittedCommand::end_of_life"]):
+        name = f"worker-{number}"
+        leaver = second.connect("leaver").subscribe(f"$share/group/{name}")
+        with breakpoints.breakpoint_in(pid, f"coney::{function}") as await_stop:
+            await_view(EVERY_NODE)
+            leaver.drop()
+            await_stop()
+            await_view({0, 2})
+            first.connect(name, **LASTING).subscribe(f"$share/group/{name}").disconnect()
+            expect(writer.publish(name, "kept"), 0)
+        await_deletions(second)
         expect(first.connect(name, **LASTING).texts(1), ["kept"])
 
 
@@ -230,6 +271,10 @@ def will_paused_within_turn(first, second, _third):
 if breakpoints.IS_ALLOWED:
     across_nodes(Place, "a node that is paused as a session expires deletes nothing that came afterwards")(
         expiry_paused_within_turn)
+    across_nodes(Place, "a client that comes back as its session expires keeps what comes afterwards")(
+        resumption_paused_within_turn)
+    across_nodes(Place, "a node that is paused as a shared subscription ends deletes nothing of its next session")(
+        end_of_share_paused_within_turn)
     across_nodes(Place, "a will that has waited out a pause replaces no newer retained message")(
         will_paused_within_turn)
     across_nodes(Place, "a pause between two readings of a clock lets no CONNECT wipe a newer session")(

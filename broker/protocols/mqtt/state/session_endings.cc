@@ -167,10 +167,9 @@ void SessionEndings::publish_due_will(const EndingPtr& ending) {
   record.drop_will();
 }
 
-// The odd nonce wins against the connection's own records, and loses against any later claim.
 void SessionEndings::store_ending(const EndingPtr& ending) {
   if (!still_wins(*ending)) return end_ending(ending);
-  const KeyVersion version{ending->version.epoch, ending->version.nonce | 1};
+  const KeyVersion version = version_of_ending(ending->version, ending->is_over);
   const auto stored = [this, ending] {
     table_.shares.clean_up(ending->record.shares,
                            table_.if_alive([this, ending] { end_ending(ending); }));
@@ -181,7 +180,11 @@ void SessionEndings::store_ending(const EndingPtr& ending) {
     ending->record.has_queues = ending->record.has_queues || !queues.empty();
     return table_.write(ending->client_id, version, ending->record, stored);
   }
-  if (queues.empty()) return table_.log->write_transient({ending->client_id, version}, stored);
+  // A claim that is under way must not carry the shared subscriptions on either.
+  const bool needs_mark =
+      shard_.is_in_cluster() && !ending->record.shares.empty() && ending->version != version;
+  if (queues.empty() && !needs_mark)
+    return table_.log->write_transient({ending->client_id, version}, stored);
   delete_queues(ending, version, queues);
 }
 

@@ -12,13 +12,12 @@ namespace coney {
 namespace {
 
 DeleteQueue deletion_of(const CatalogQueue& queue) {
-  return {queue.record->vhost, queue.record->name, queue.stored_id, deletion_reason::kSessionEnded};
+  return {queue.record->vhost, queue.record->name, queue.stored_id};
 }
 
 void submit_deletion(Shard& shard, DeleteQueue deletion, std::function<void()> then) {
-  submit(
-      shard, PermittedCommand::end_of_life(std::move(deletion)),
-      shard.back_here<TopologyAnswer>([then = std::move(then)](const TopologyAnswer&) { then(); }));
+  delete_queue_by_id(shard, std::move(deletion),
+                     [then = std::move(then)](bool /*is_gone*/) { then(); });
 }
 
 }  // namespace
@@ -62,15 +61,18 @@ void delete_session_queue(Shard& shard, const std::string& vhost, const std::str
   queue ? submit_deletion(shard, deletion_of(*queue), std::move(then)) : then();
 }
 
-void delete_unused_session_queue(Shard& shard, const std::string& vhost, const std::string& name,
-                                 std::function<void()> then) {
-  const CatalogQueue* queue = find_queue_in(shard, vhost, name);
-  if (!queue || !queue->id.valid()) return then();
-  const auto asked = [&shard, deletion = deletion_of(*queue),
-                      then = std::move(then)](const QueueAnswer& answer) {
-    answer.delete_now ? submit_deletion(shard, deletion, then) : then();
+void delete_queue_by_id(Shard& shard, DeleteQueue deletion, std::function<void(bool)> then) {
+  deletion.reason = deletion_reason::kSessionEnded;
+  submit(shard, PermittedCommand::end_of_life(std::move(deletion)),
+         shard.back_here<TopologyAnswer>(
+             [then = std::move(then)](const TopologyAnswer& answer) { then(!answer.error); }));
+}
+
+void close_if_unused(Shard& shard, QueueId queue, std::function<void(bool)> then) {
+  const auto asked = [then = std::move(then)](const QueueAnswer& answer) {
+    then(answer.delete_now);
   };
-  shard.routes().tell(queue->id, DeleteCall{.if_unused = true},
+  shard.routes().tell(queue, DeleteCall{.if_unused = true},
                       {.then = shard.back_here<QueueAnswer>(asked)});
 }
 

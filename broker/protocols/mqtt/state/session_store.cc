@@ -76,6 +76,7 @@ void SessionStore::on_change(std::string_view key, const KeyedIndex::Entry* befo
   if (Repetitions::owns(key)) return repetitions_.on_change(key, before, now);
   if (!is_client_id(key)) {
     races_.on_other_key(key);
+    table_.shares.on_other_key(key);
     return wills_.on_change(key, before, now);
   }
   const SessionRecord old = record_of(before), record = record_of(now);
@@ -101,8 +102,12 @@ void SessionStore::save(std::uint64_t nonce, const SessionRecord& record,
   if (!wins()) return;
   repetitions_.store_new_ones(record);
   table_.write(client_id, version, record,
-               [this, wins, left = table_.find(client_id)->shares, then = std::move(then)] {
-                 if (wins()) table_.shares.clean_up(left, then);
+               [this, wins, left = table_.find(client_id)->shares, joined = record.shares,
+                then = std::move(then)] {
+                 if (!wins()) return;
+                 Countdown countdown(then);
+                 table_.shares.clean_up(left, countdown.add());
+                 table_.shares.make_room(joined, countdown.add());
                });
 }
 
@@ -194,6 +199,7 @@ struct SessionStore::Claiming {
   bool is_held_up = false;                 // The CONNECT has waited long before its claim.
   bool knows_queues = false;
   bool has_read_again = false;
+  KeyedLog::Arrival decided_at{};
   KeyVersion predecessor{};
   std::uint64_t waits_until = 0;                       // For that predecessor.
   std::uint64_t fenced = 0;                            // The nonce of a predecessor.
@@ -262,6 +268,7 @@ void SessionStore::decide(const ClaimPtr& claiming, std::uint64_t read_at) {
     if (is_newer(*entry, *claiming)) return claiming->answer(std::nullopt);
     if (shard_.is_in_cluster()) return look_at_client(claiming, read_at);
   }
+  claiming->decided_at = Shard::Clock::now();
   // An answer that has waited out a pause or a partition lacks the claims of that time.
   claiming->has_read_again = !claiming->has_read_again && shard_.uptime() > read_at + kHeldUp;
   if (claiming->has_read_again) return table_.after(0, again);
@@ -273,8 +280,8 @@ void SessionStore::decide(const ClaimPtr& claiming, std::uint64_t read_at) {
   if (awaits_predecessor(*claiming, old)) return table_.after(SessionTable::kLookAgain, again);
   if (needs_fence(*claiming, old)) return fence_predecessor(claiming);
   if (old && wills_.has_to_wait(*old)) return table_.after(kTryAgain, again);
-  if (old && old->expiry != 0 && !table_.nodes.is_own(old->node) && !claiming->knows_queues &&
-      shard_.is_in_cluster())
+  if (old && (old->expiry != 0 || old->is_expired()) && !table_.nodes.is_own(old->node) &&
+      !claiming->knows_queues && shard_.is_in_cluster())
     return learn_queues(claiming);
   claiming->version = {table_.log->index().next_epoch(), claiming->claim.nonce};
   const LeadersClock& clock = table_.log->clock();
@@ -452,7 +459,7 @@ void SessionStore::clear_the_way(const ClaimPtr& claiming, const std::optional<S
   if ((resumes || has_waited) &&
       endings_.seconds_since_end(claim.client_id) < std::min(old->time_of_will(), old->lifetime()))
     return;
-  wills_.publish(*old, old_version, Wills::Cause::kTakeover, countdown.add());
+  wills_.publish(*old, old_version, Wills::Cause::kTakeover, countdown.add(), claiming->decided_at);
 }
 
 bool SessionStore::is_wanted(const Claiming& claiming) const {
@@ -525,6 +532,7 @@ void SessionStore::take_over_from_rivals(const ClaimPtr& claiming) {
 void SessionStore::decide_again(const ClaimPtr& claiming,
                                 const std::optional<ClaimRaces::Rival>& rival) {
   SessionClaim& claim = claiming->claim;
+  claiming->decided_at = Shard::Clock::now();
   if (!table_.wins(claim.client_id, claiming->version)) return finish_claim(claiming);
   if (rival && wills_.has_to_wait(rival->record))
     return table_.after(kTryAgain, [this, claiming, rival] { decide_again(claiming, rival); });

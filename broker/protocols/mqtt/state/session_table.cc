@@ -19,7 +19,7 @@ SessionTable::SessionTable(Shard& its_shard, const std::string& its_vhost,
       log(std::make_shared<KeyedLog>(shard, vhost, kMqttSessionsQueue, KeyedIndex(),
                                      std::move(observer))),
       nodes(shard),
-      shares(shard, vhost) {}
+      shares(*this) {}
 
 std::optional<SessionRecord> SessionTable::find(const std::string& client_id) const {
   const KeyedIndex::Entry* entry = entry_of(client_id);

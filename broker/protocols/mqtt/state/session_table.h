@@ -21,15 +21,21 @@ namespace coney {
 // The reason with which the store closes a connection.
 inline constexpr std::string_view kTakenOver = "another connection has taken over the MQTT session";
 
-// The log's other keys belong to Wills, ClaimRaces and Repetitions. They begin with NUL, which no
-// client id contains.
+// The log's other keys belong to Wills, ClaimRaces, ShareCounts and Repetitions. They begin with
+// NUL, which no client id contains.
 inline bool is_client_id(std::string_view key) {
   return !key.starts_with('\0');
 }
 
-// A claim's nonce is even, and its ending has the next odd one.
+// A claim owns four nonces, from its own upwards. The records of its ending have the second, and
+// those of its expired session the fourth. So each wins against late records of the earlier steps,
+// and loses against any later claim.
+inline KeyVersion version_of_ending(KeyVersion claim, bool has_expired) {
+  return {claim.epoch, has_expired ? ((claim.nonce - 2) | 3) + 2 : claim.nonce | 1};
+}
+
 inline bool is_same_claim(KeyVersion one, KeyVersion other) {
-  return one.epoch == other.epoch && (one.nonce | 1) == (other.nonce | 1);
+  return version_of_ending(one, true) == version_of_ending(other, true);
 }
 
 // Returns the defaults for null.
