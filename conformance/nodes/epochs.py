@@ -240,7 +240,7 @@ def resumption_paused_within_turn(first, second, third):
 
 def end_of_share_paused_within_turn(first, second, _third):
     writer, pid = first.connect("writer"), cluster.nodes[1].process.pid
-    for number, function in enumerate(["close_if_unused", "PermittedCommand::end_of_life"]):
+    for number, function in enumerate(["ask_if_unused", "PermittedCommand::end_of_life"]):
         name = f"worker-{number}"
         leaver = second.connect("leaver").subscribe(f"$share/group/{name}")
         with breakpoints.breakpoint_in(pid, f"coney::{function}") as await_stop:
@@ -279,6 +279,20 @@ if breakpoints.IS_ALLOWED:
         will_paused_within_turn)
     across_nodes(Place, "a pause between two readings of a clock lets no CONNECT wipe a newer session")(
         connect_paused_within_turn)
+
+
+@across_nodes(Place, "a client that joins a shared subscription as its last member leaves is served")
+def handover_of_share(*places):
+    writer = places[0].connect("writer")
+    for number, (old, new, milliseconds) in enumerate(itertools.product(places, places, [0, 1, 2, 4, 8, 16])):
+        name = f"worker-{number}"
+        leaver, joiner = old.connect(f"before-{name}").subscribe(f"$share/group/{name}"), new.connect(name)
+        leaver.drop()
+        time.sleep(milliseconds / 1000)
+        joiner.subscribe(f"$share/group/{name}")
+        expect(writer.publish(name, "kept"), 0)
+        expect(joiner.texts(1), ["kept"])
+        joiner.disconnect()
 
 
 @across_nodes(Place, "a CONNECT that has waited out a very short pause does not wipe a newer session")

@@ -68,12 +68,11 @@ void delete_queue_by_id(Shard& shard, DeleteQueue deletion, std::function<void(b
              [then = std::move(then)](const TopologyAnswer& answer) { then(!answer.error); }));
 }
 
-void close_if_unused(Shard& shard, QueueId queue, std::function<void(bool)> then) {
+void ask_if_unused(Shard& shard, QueueId queue, std::function<void(bool)> then) {
   const auto asked = [then = std::move(then)](const QueueAnswer& answer) {
-    then(answer.delete_now);
+    then(answer.status == QueueStatus::kOk && answer.consumers == 0);
   };
-  shard.routes().tell(queue, DeleteCall{.if_unused = true},
-                      {.then = shard.back_here<QueueAnswer>(asked)});
+  shard.routes().tell(queue, CountCall{}, {.then = shard.back_here<QueueAnswer>(asked)});
 }
 
 }  // namespace coney

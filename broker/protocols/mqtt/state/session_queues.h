@@ -58,8 +58,8 @@ void delete_session_queue(Shard& shard, const std::string& vhost, const std::str
 // Deletes the queue with the command's id, even if this node has yet to learn of it. `then` gets
 // false if the deletion has failed.
 void delete_queue_by_id(Shard& shard, DeleteQueue deletion, std::function<void(bool)> then);
-// `then` gets true if the queue has no consumer. It then refuses consumers for a while.
-void close_if_unused(Shard& shard, QueueId queue, std::function<void(bool)> then);
+// `then` gets true if the queue has no consumer.
+void ask_if_unused(Shard& shard, QueueId queue, std::function<void(bool)> then);
 
 // Deletes this very queue when it is called, and never a later one of the same name.
 using QueueDeletion = std::function<void(std::function<void()> then)>;

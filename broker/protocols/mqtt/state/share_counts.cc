@@ -83,10 +83,10 @@ void ShareCounts::retire(const std::string& filter, const std::function<void()>&
     table_.log->write({key_of_mark(id, filter)},
                       [this, filter, then] { delete_retired(filter, then); });
   };
-  close_if_unused(table_.shard, queue->id,
-                  [mark = table_.if_alive(mark), then = table_.if_alive(then)](bool is_unused) {
-                    is_unused ? mark() : then();
-                  });
+  ask_if_unused(table_.shard, queue->id,
+                [mark = table_.if_alive(mark), then = table_.if_alive(then)](bool is_unused) {
+                  is_unused ? mark() : then();
+                });
 }
 
 // Tries until the subscription has no retired queue.
