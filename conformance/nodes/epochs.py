@@ -16,7 +16,7 @@ from conformance.mqtt import packets
 from conformance.mqtt.packets import Kind, Will
 from conformance.mqtt.stage import LASTING, Place
 from conformance.nodes import breakpoints
-from conformance.nodes.scene import EVERY_NODE, await_view, cluster, cut_off, halted, paused, run, until
+from conformance.nodes.scene import EVERY_NODE, await_view, cluster, cut_off, halted, paused, run, until, without
 from conformance.nodes.vhosts import across_nodes
 from conformance.streams import stage as streams
 from conformance.streams.frames import Code, Key, from_offset, numbers, string, table
@@ -254,6 +254,36 @@ def end_of_share_paused_within_turn(first, second, _third):
         expect(first.connect(name, **LASTING).texts(1), ["kept"])
 
 
+def end_of_share_paused_across_restarts(first, second, _third):
+    leaver = second.connect("leaver").subscribe("$share/group/work")
+    with breakpoints.breakpoint_in(cluster.nodes[1].process.pid, "coney::PermittedCommand::end_of_life") as await_stop:
+        await_view(EVERY_NODE)
+        leaver.drop()
+        await_stop()
+        with without(0, 2):
+            pass
+        first.connect("worker", **LASTING).subscribe("$share/group/work").disconnect()
+        expect(first.connect("writer").publish("work", "kept"), 0)
+    await_deletions(second)
+    expect(first.connect("worker", **LASTING).texts(1), ["kept"])
+
+
+def late_end_of_share_before_restarts(first, second, _third):
+    leaver = second.connect("leaver").subscribe("$share/group/work")
+    with breakpoints.breakpoint_in(cluster.nodes[1].process.pid, "coney::ask_if_unused") as await_stop:
+        await_view(EVERY_NODE)
+        leaver.drop()
+        await_stop()
+        await_view({0, 2})
+        first.connect("worker", **LASTING).subscribe("$share/group/work").disconnect()
+        expect(first.connect("writer").publish("work", "kept"), 0)
+    await_deletions(second)
+    with without(2):  # The log keeps its garbage while a node is away.
+        with without(0):
+            pass
+        expect(first.connect("colleague").subscribe("$share/group/work").texts(1), ["kept"])
+
+
 def will_paused_within_turn(first, second, _third):
     watcher = first.connect("watcher", **LASTING).subscribe("status")
     client = second.connect("device", will=Will("status", retain=True))
@@ -275,6 +305,10 @@ if breakpoints.IS_ALLOWED:
         resumption_paused_within_turn)
     across_nodes(Place, "a node that is paused as a shared subscription ends deletes nothing of its next session")(
         end_of_share_paused_within_turn)
+    across_nodes(Place, "a pause as a shared subscription ends loses nothing if the other nodes restart meanwhile")(
+        end_of_share_paused_across_restarts)
+    across_nodes(Place, "a restarted node keeps a shared subscription that another node has failed to end")(
+        late_end_of_share_before_restarts)
     across_nodes(Place, "a will that has waited out a pause replaces no newer retained message")(
         will_paused_within_turn)
     across_nodes(Place, "a pause between two readings of a clock lets no CONNECT wipe a newer session")(

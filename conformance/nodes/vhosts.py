@@ -13,6 +13,8 @@ def across_nodes(kind, about):
         def in_new_vhost():
             await_view(EVERY_NODE)
             with contextlib.ExitStack() as stack:
-                vhost = stack.enter_context(kind(cluster.nodes[0])).add_vhost().vhost
+                owner = stack.enter_context(kind(cluster.nodes[0]))
+                vhost = owner.add_vhost().vhost
+                stack.callback(owner.http, "DELETE", "vhosts", vhost)  # Its clean-ups would reach a later breakpoint.
                 function(*(stack.enter_context(kind(node, vhost)) for node in cluster.nodes))
     return register

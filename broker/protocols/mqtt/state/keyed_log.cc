@@ -38,11 +38,12 @@ std::shared_ptr<const ExchangeRecord> identity_of_vhost(Shard& shard, const std:
 }  // namespace
 
 KeyedLog::KeyedLog(Shard& shard, std::string vhost, std::string_view queue, KeyedIndex empty,
-                   Observer observer)
+                   Observer observer, std::function<void()> on_reload)
     : shard_(shard),
       vhost_(std::move(vhost)),
       queue_name_(queue),
       observer_(std::move(observer)),
+      on_reload_(std::move(on_reload)),
       vhost_identity_(identity_of_vhost(shard, vhost_)),
       index_(std::move(empty)) {}
 
@@ -391,6 +392,7 @@ void KeyedLog::replace_index(KeyedIndex rebuilt) {
   for (const auto& [key, entry] : index_.entries()) {
     if (!entry.is_tombstone) observer_(key, old.find(key), &entry);
   }
+  if (on_reload_) on_reload_();
 }
 
 void KeyedLog::stamp_writes(Round& round) {

@@ -43,8 +43,9 @@ class KeyedLog : public std::enable_shared_from_this<KeyedLog> {
   using Observer = std::function<void(std::string_view key, const KeyedIndex::Entry* before,
                                       const KeyedIndex::Entry* now)>;
 
+  // A reading of the whole log tells the observer of no new tombstone, and then calls `on_reload`.
   KeyedLog(Shard& shard, std::string vhost, std::string_view queue, KeyedIndex empty,
-           Observer observer = {});
+           Observer observer = {}, std::function<void()> on_reload = {});
 
   const KeyedIndex& index() const { return index_; }
   void uncache(std::size_t most) { index_.uncache(most); }
@@ -156,6 +157,7 @@ class KeyedLog : public std::enable_shared_from_this<KeyedLog> {
   const std::string vhost_;
   const std::string_view queue_name_;
   const Observer observer_;
+  const std::function<void()> on_reload_;
   const std::shared_ptr<const ExchangeRecord> vhost_identity_;
 
   KeyedIndex index_;

@@ -131,7 +131,6 @@ bool SessionEndings::still_wins(const Ending& ending) const {
 // The log tells nothing of the time after it was read, in which the client may have come back
 // through another node. So the session's age is taken before that reading.
 void SessionEndings::begin_ending(const EndingPtr& ending) {
-  constexpr std::uint64_t kHeldUp = 400;  // Milliseconds.
   ending_[ending->client_id] = ending;
   ending->seconds = seconds_since_end(ending->client_id);
   table_.log->catch_up([this, ending, read_at = shard_.uptime()](bool is_current) {
@@ -139,7 +138,8 @@ void SessionEndings::begin_ending(const EndingPtr& ending) {
     if (!is_current) return table_.after(kSecond, again);
     ending->decided_at = Shard::Clock::now();
     // An answer that has waited out a pause lacks the claims of that time.
-    ending->has_read_again = !ending->has_read_again && shard_.uptime() > read_at + kHeldUp;
+    ending->has_read_again =
+        !ending->has_read_again && shard_.uptime() > read_at + SessionTable::kHeldUp;
     if (ending->has_read_again) return table_.after(0, again);
     const bool is_back = ending->record.is_connected && !is_orphan(ending->record, ending->version);
     if (is_back || !still_wins(*ending)) return end_ending(ending);

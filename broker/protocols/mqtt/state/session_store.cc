@@ -16,7 +16,7 @@ namespace coney {
 namespace {
 
 // All are milliseconds.
-constexpr std::uint64_t kTryAgain = 100, kHeldUp = 400, kSimultaneous = 48;
+constexpr std::uint64_t kTryAgain = 100, kHeldUp = SessionTable::kHeldUp, kSimultaneous = 48;
 constexpr std::uint64_t kRecentSeconds = 7;
 
 // By the clock of the node that has written the record.
@@ -101,6 +101,7 @@ void SessionStore::save(std::uint64_t nonce, const SessionRecord& record,
   const auto wins = [this, client_id, version] { return races_.may_save(client_id, version); };
   if (!wins()) return;
   repetitions_.store_new_ones(record);
+  table_.shares.repeat_doubtful_marks(record.shares);
   table_.write(client_id, version, record,
                [this, wins, left = table_.find(client_id)->shares, joined = record.shares,
                 then = std::move(then)] {

@@ -17,7 +17,7 @@ SessionTable::SessionTable(Shard& its_shard, const std::string& its_vhost,
     : shard(its_shard),
       vhost(its_vhost),
       log(std::make_shared<KeyedLog>(shard, vhost, kMqttSessionsQueue, KeyedIndex(),
-                                     std::move(observer))),
+                                     std::move(observer), [this] { shares.on_reload(); })),
       nodes(shard),
       shares(*this) {}
 

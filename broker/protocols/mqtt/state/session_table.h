@@ -45,6 +45,7 @@ struct SessionTable {
   // The milliseconds for which a claim waits for another connection's end, and between its looks.
   static constexpr std::uint64_t kForPredecessor = 2000, kLookAgain = 5;
   static constexpr std::uint64_t kForClaim = 9000;  // A claim is answered by then.
+  static constexpr std::uint64_t kHeldUp = 400;  // A step that takes longer may have met a pause.
 
   // A connection of this node that has claimed a client id and has not released it.
   struct Holder {

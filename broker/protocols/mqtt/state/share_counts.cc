@@ -2,7 +2,9 @@
 
 #include <cassert>
 #include <charconv>
+#include <ranges>
 
+#include "broker/client/submit.h"
 #include "broker/protocols/mqtt/state/queue_names.h"
 #include "broker/protocols/mqtt/state/session_queues.h"
 #include "broker/protocols/mqtt/state/session_table.h"
@@ -12,11 +14,25 @@ namespace {
 
 constexpr std::uint64_t kUntilOverdue = 5000;  // Milliseconds.
 
-// A mark is a tombstone, so it leaves the log by itself. The queue's id and the filter follow.
-constexpr std::string_view kRetires{"\0retires ", 9};
+// Marks and denials are tombstones, so they leave the log by themselves. The queue's id and the
+// filter follow. A denial's epoch is the position up to which no mark has retired the queue.
+constexpr std::string_view kRetires{"\0retires ", 9}, kKeeps{"\0keeps ", 7};
 
-std::string key_of_mark(StoredQueueId queue, const std::string& filter) {
-  return std::string(kRetires) + std::to_string(std::to_underlying(queue)) + filter;
+std::string key_of(std::string_view kind, const std::pair<std::string, StoredQueueId>& queue) {
+  return std::string(kind) + std::to_string(std::to_underlying(queue.second)) + queue.first;
+}
+
+std::pair<std::string, StoredQueueId> queue_in_mark(std::string_view key) {
+  const char* const end = key.data() + key.size();
+  std::uint64_t id = 0;
+  std::string filter(std::from_chars(key.data() + kRetires.size(), end, id).ptr, end);
+  return {std::move(filter), StoredQueueId{id}};
+}
+
+// Returns the entries of all queues that the subscription has had.
+auto entries_of_filter(const auto& by_queue, const std::string& filter) {
+  return std::ranges::subrange(by_queue.lower_bound({filter, StoredQueueId{}}),
+                               by_queue.upper_bound({filter, StoredQueueId{UINT64_MAX}}));
 }
 
 }  // namespace
@@ -37,12 +53,72 @@ void ShareCounts::change(const Shares& before, const Shares& now) {
 
 void ShareCounts::on_other_key(std::string_view key) {
   if (!key.starts_with(kRetires)) return;
-  const char* const end = key.data() + key.size();
-  std::uint64_t id = 0;
-  std::string filter(std::from_chars(key.data() + kRetires.size(), end, id).ptr, end);
-  if (!counts_.contains(filter))
-    retired_[{std::move(filter), StoredQueueId{id}}] = table_.shard.uptime() + kUntilOverdue;
+  const Marked queue = queue_in_mark(key);
+  if (!counts_.contains(queue.first)) {
+    retired_[queue] = table_.shard.uptime() + kUntilOverdue;
+    doubtful_.erase(queue);
+  } else if (!retired_.contains(queue) && !doubtful_.contains(queue)) {
+    const KeyVersion version{table_.log->index().entries().find(key)->second.position};
+    table_.after(0, [this, denial = key_of(kKeeps, queue), version] {
+      table_.log->write({denial, version}, [] {});
+    });
+  }
 }
+
+const CatalogQueue* ShareCounts::queue_of(const std::string& filter) const {
+  return find_queue_in(table_.shard, table_.vhost, shared_queue_name(filter));
+}
+
+// ---- doubtful marks ----
+
+void ShareCounts::on_reload() {
+  const KeyedIndex::Entries& entries = table_.log->index().entries();
+  for (auto mark = entries.lower_bound(kRetires);
+       mark != entries.end() && mark->first.starts_with(kRetires); ++mark) {
+    const Marked queue = queue_in_mark(mark->first);
+    if (!retired_.contains(queue) && !is_denied(queue, mark->second.position))
+      doubtful_[queue] = mark->second.position;
+  }
+}
+
+bool ShareCounts::is_denied(const Marked& queue, QueuePosition mark) const {
+  const KeyedIndex::Entries& entries = table_.log->index().entries();
+  const auto denial = entries.find(key_of(kKeeps, queue));
+  return denial != entries.end() && denial->second.version.epoch >= mark;
+}
+
+void ShareCounts::repeat_doubtful_marks(const Shares& joined) {
+  std::vector<std::string> marks;
+  for (const SharedSubscription& share : joined) {
+    for (const auto& [queue, mark] : entries_of_filter(doubtful_, share.filter)) {
+      if (!counts_.contains(share.filter) && !is_denied(queue, mark))
+        marks.push_back(key_of(kRetires, queue));
+    }
+  }
+  for (const std::string& mark : marks) table_.log->write({mark}, [] {});
+}
+
+// After the topology's answer, this node has learnt of each queue that the known marks name.
+void ShareCounts::settle_doubts() {
+  const auto settle = table_.if_alive([this, known = table_.log->index().end()] {
+    std::erase_if(doubtful_, [&](const auto& each) {
+      const auto& [marked, mark] = each;
+      const CatalogQueue* queue = queue_of(marked.first);
+      return (mark < known && (!queue || queue->stored_id != marked.second)) ||
+             is_denied(marked, mark) ||
+             !table_.log->index().entries().contains(key_of(kRetires, marked));
+    });
+    for (const auto& [filter, id] : std::views::keys(doubtful_)) {
+      if (!counts_.contains(filter)) unused_.try_emplace(filter, table_.shard.uptime());
+    }
+  });
+  submit(table_.shard, PermittedCommand::catching_up(),
+         table_.shard.back_here<TopologyAnswer>([settle](const TopologyAnswer& answer) {
+           if (!answer.error) settle();
+         }));
+}
+
+// ---- deleting ----
 
 void ShareCounts::clean_up(const Shares& left, std::function<void()> then) {
   Countdown countdown(std::move(then));
@@ -53,14 +129,18 @@ void ShareCounts::clean_up(const Shares& left, std::function<void()> then) {
 
 void ShareCounts::make_room(const Shares& joined, std::function<void()> then) {
   Countdown countdown(std::move(then));
-  for (const SharedSubscription& share : joined) delete_retired(share.filter, countdown.add());
+  for (const SharedSubscription& share : joined) await_room(share.filter, countdown.add());
+}
+
+void ShareCounts::await_room(const std::string& filter, std::function<void()> then) {
+  constexpr std::uint64_t kLookAgain = 100;  // Milliseconds.
+  if (entries_of_filter(doubtful_, filter).empty()) return delete_retired(filter, std::move(then));
+  table_.after(kLookAgain, [this, filter, then = std::move(then)] { await_room(filter, then); });
 }
 
 void ShareCounts::clean_up_overdue() {
   const std::uint64_t now = table_.shard.uptime();
-  const auto queue_of = [this](const std::string& filter) {
-    return find_queue_in(table_.shard, table_.vhost, shared_queue_name(filter));
-  };
+  if (!doubtful_.empty()) settle_doubts();
   std::erase_if(unused_, [&](const auto& each) { return !queue_of(each.first); });
   for (auto& [filter, due] : unused_) {
     if (now < due) continue;
@@ -77,10 +157,10 @@ void ShareCounts::clean_up_overdue() {
 
 // A client of another protocol may still consume from the queue.
 void ShareCounts::retire(const std::string& filter, const std::function<void()>& then) {
-  const CatalogQueue* queue = find_queue_in(table_.shard, table_.vhost, shared_queue_name(filter));
+  const CatalogQueue* queue = queue_of(filter);
   if (!queue || !queue->id.valid()) return then();
   const auto mark = [this, filter, id = queue->stored_id, then] {
-    table_.log->write({key_of_mark(id, filter)},
+    table_.log->write({key_of(kRetires, {filter, id})},
                       [this, filter, then] { delete_retired(filter, then); });
   };
   ask_if_unused(table_.shard, queue->id,
@@ -92,15 +172,16 @@ void ShareCounts::retire(const std::string& filter, const std::function<void()>&
 // Tries until the subscription has no retired queue.
 void ShareCounts::delete_retired(const std::string& filter, std::function<void()> then) {
   constexpr std::uint64_t kAfterFailure = 1000;  // Milliseconds.
-  const auto first = retired_.lower_bound({filter, StoredQueueId{}});
-  if (first == retired_.end() || first->first.first != filter) return then();
+  const auto queues = entries_of_filter(retired_, filter);
+  if (queues.empty()) return then();
+  const Marked retired = queues.front().first;
   const auto again = [this, filter, then = std::move(then)] { delete_retired(filter, then); };
-  const auto deleted = table_.if_alive([this, retired = first->first, again] {
+  const auto deleted = table_.if_alive([this, retired, again] {
     retired_.erase(retired);
     again();
   });
   const auto failed = table_.if_alive([this, again] { table_.after(kAfterFailure, again); });
-  delete_queue_by_id(table_.shard, {table_.vhost, shared_queue_name(filter), first->first.second},
+  delete_queue_by_id(table_.shard, {table_.vhost, shared_queue_name(filter), retired.second},
                      [deleted, failed](bool is_gone) { is_gone ? deleted() : failed(); });
 }
 

@@ -5,7 +5,13 @@
 // A deletion may take effect much later, when the subscription has a session again. So a node first
 // writes a mark into the sessions' log. The mark *retires* the queue if the subscription has no
 // session at that place in the log. A later session deletes a retired queue, and declares a new
-// one. Release 0.4.0 ignores marks, and so does a node that has to read the whole log again.
+// one. Release 0.4.0 ignores marks.
+//
+// A node that reads the whole log cannot tell what the count was at an earlier mark. Such a mark is
+// *doubtful*, and no session joins through this node until one of these settles it:
+// - The queue is gone, or a new mark retires it.
+// - A node that has counted at the mark writes a *denial*, which says that the queue stays.
+// - The mark leaves the log. It stays while a node is out of reach and may yet act on it.
 
 #include <cstdint>
 #include <functional>
@@ -16,10 +22,12 @@
 #include <vector>
 
 #include "broker/protocols/mqtt/state/session_record.h"
+#include "broker/queue/core/message_lane.h"
 #include "persistence/stored_ids.h"
 
 namespace coney {
 
+struct CatalogQueue;
 struct SessionTable;
 
 class ShareCounts {
@@ -33,20 +41,28 @@ class ShareCounts {
   void change(const Shares& before, const Shares& now);
   // Gets each key that has changed and is no client id.
   void on_other_key(std::string_view key);
+  // The whole log has been read.
+  void on_reload();
 
   // Deletes the queues of those of these subscriptions that have no session.
   // REQUIRES: the counts are current.
   void clean_up(const Shares& left, std::function<void()> then);
-  // Calls `then` when none of these subscriptions has a retired queue.
+  // Call this before a record with these subscriptions is written, which would void a new mark.
+  void repeat_doubtful_marks(const Shares& joined);
+  // Calls `then` when none of these subscriptions has a retired queue or a doubtful mark.
   // REQUIRES: this node has read a record with them.
   void make_room(const Shares& joined, std::function<void()> then);
   // The node that a session has left may have failed to clean up. REQUIRES: as in clean_up().
   void clean_up_overdue();
-  bool has_unused() const { return !unused_.empty() || !retired_.empty(); }
+  bool has_unused() const { return !unused_.empty() || !retired_.empty() || !doubtful_.empty(); }
 
  private:
-  using Retired = std::pair<std::string, StoredQueueId>;  // A filter and one of its queues.
+  using Marked = std::pair<std::string, StoredQueueId>;  // A filter and one of its queues.
 
+  const CatalogQueue* queue_of(const std::string& filter) const;
+  bool is_denied(const Marked& queue, QueuePosition mark) const;
+  void settle_doubts();
+  void await_room(const std::string& filter, std::function<void()> then);
   void retire(const std::string& filter, const std::function<void()>& then);
   void delete_retired(const std::string& filter, std::function<void()> then);
 
@@ -54,7 +70,8 @@ class ShareCounts {
   std::map<std::string, std::size_t> counts_;
   // Both have the uptime at which to try again.
   std::map<std::string, std::uint64_t> unused_;  // By filter.
-  std::map<Retired, std::uint64_t> retired_;
+  std::map<Marked, std::uint64_t> retired_;
+  std::map<Marked, QueuePosition> doubtful_;  // With the mark's position.
 };
 
 }  // namespace coney
