@@ -73,7 +73,8 @@ bool ClientRequests::take(QueueAnswerMail& mail) {
   if (mail.answer.delivery)
     shard.routes().settle(
         {mail.queue, mail.answer.delivery->position, 1, Settlement::kReturnUnseen});
-  if (mail.answer.delete_now) shard.routes().tell(mail.queue, DeleteCall{});
+  if (mail.answer.delete_now)
+    shard.routes().tell(mail.queue, DeleteCall{.if_unused = mail.answer.consumers == 0});
   return false;
 }
 

@@ -168,7 +168,8 @@ void ClientScope::delete_unused_queue(QueueId queue, const std::string& name,
   requests().ask_topology(
       PermittedCommand::end_of_life({vhost_name(), name, id, deletion_reason::kAutoDelete}),
       nullptr, [this, queue, then = std::move(then)](TopologyAnswer& answer) {
-        if (answer.error) shard().routes().tell(queue, DeleteCall{});
+        if (answer.error || answer.skipped)
+          shard().routes().tell(queue, DeleteCall{.if_unused = true});
         then();
       });
 }

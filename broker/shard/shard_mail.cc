@@ -130,7 +130,7 @@ struct Shard::MailHandler {
     }
     if (mail.answer.delivery) return_delivery(mail.queue, mail.answer.delivery->position);
     if (mail.answer.delete_now) {  // its shard knows the name
-      shard.routes().tell(mail.queue, DeleteCall{});
+      shard.routes().tell(mail.queue, DeleteCall{.if_unused = mail.answer.consumers == 0});
     }
   }
 

@@ -107,12 +107,17 @@ void Shard::queue_changed(QueueId queue) {
 
 // Asks the topology to delete a queue, because of an answer that nobody waits for (any more).
 void Shard::delete_queue(QueueId id, std::string_view reason) {
+  constexpr std::chrono::seconds kLongestTurn{1};
   Queue* queue = queues_->find(id);
   if (!queue) return;
   const QueueRecord& record = queue->record();
   const StoredQueueId stored = catalog().stored_id(record.vhost, record.name, id);
   if (reason.empty())
     reason = record.auto_delete ? deletion_reason::kAutoDelete : deletion_reason::kUnfinished;
+  // After a pause within this turn, the queue may be in use under another leader.
+  if (queue->is_replicated() && reason != deletion_reason::kUnfinished &&
+      Clock::now() > now() + kLongestTurn)
+    return;
   topology().submit({}, DeleteQueue{record.vhost, record.name, stored, reason});
 }
 

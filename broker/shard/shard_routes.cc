@@ -223,10 +223,11 @@ void ShardRoutes::handle_call(QueueCallMail& mail) {
   }
   if (!queue)
     return shard_.answer(std::move(mail.caller), mail.queue, {.status = QueueStatus::kGone});
-  const bool nobody_waits = mail.caller.is_nobody();
+  const auto* deletion = std::get_if<DeleteCall>(&mail.call);
+  const bool deletes = deletion && !deletion->has_condition() && mail.caller.is_nobody();
   std::optional<QueueAnswer> answered = queue->call(mail.call, std::move(mail.caller));
   if (!answered) return;
-  if (std::holds_alternative<DeleteCall>(mail.call) && nobody_waits) answered->delete_now = true;
+  if (deletes) answered->delete_now = true;
   shard_.answer(std::move(mail.caller), mail.queue, std::move(*answered));
 }
 

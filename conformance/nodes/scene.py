@@ -100,13 +100,14 @@ def halted(number):
 
 
 @contextlib.contextmanager
-def cut_off(number):
+def cut_off(number, at_once=lambda: None):
     """From both others; its clients do not notice. The body runs once both sides have given each other up."""
     await_view(EVERY_NODE)
     ways = [pair for other in range(SIZE) if other != number for pair in ((number, other), (other, number))]
     for way in ways:
         cluster.network.cut(*way)
     try:
+        at_once()
         await_view(EVERY_NODE - {number})
         await_view({number})
         yield

@@ -204,6 +204,14 @@ void MessageQueue::used() {
   if (core_.settings().expires) last_used_ = host_.uptime();
 }
 
+// A leader without its lease may have a successor, under which the queue is in use again.
+void MessageQueue::repeat_deletion() {
+  if (replication_ && !core_.leads()) return request_end_turn();
+  if (core_.settings().is_of_exchange()) return host_.delete_queue(id_, deletion_reason::kUnneeded);
+  const bool has_expired = is_unused() && !record_->auto_delete;
+  host_.delete_queue(id_, has_expired ? deletion_reason::kExpired : std::string_view());
+}
+
 bool MessageQueue::is_unused() const {
   return core_.settings().expires && core_.consumers().count() == 0;
 }
@@ -317,8 +325,9 @@ void MessageQueue::retry_dead_letters() {
 }
 
 void MessageQueue::compact() {
+  if (is_being_deleted_ && replication_) replication_->on_time();  // That checks the lease.
   // Whoever was to have the queue deleted may have failed, or have died before that.
-  if (is_being_deleted_) host_.delete_queue(id_, {});
+  if (is_being_deleted_) repeat_deletion();
   core_.lanes().compact();
   for (auto& lane : lanes_.storages()) lane.storage->compact();
   cache_.offer_rest();
@@ -390,7 +399,7 @@ bool MessageQueue::is_idle() {
                               (wakes_at_ != UINT64_MAX && wakes_at_ < host_.wall_time() + kNear) ||
                               wakes_at_uptime_ < host_.uptime() + kNear;
   const PendingLetters* letters = lanes_.pending_letters();
-  if (links_ && links_->has_questions()) return false;
+  if (is_being_deleted_ || (links_ && links_->has_questions())) return false;
   if (core_.choice().displaced_count() != 0) return false;
   if (core_.choice().sorter() && core_.wants_next() && core_.choice().has_more()) return false;
   return !waits_for_time && !calls_.has_waiting() && !core_.has_dying() &&

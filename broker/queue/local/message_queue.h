@@ -130,6 +130,8 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
     assert(!is_being_deleted_);
     is_being_deleted_ = true;
   }
+  // Asks the topology again. REQUIRES: is_being_deleted(), and the lease was checked in this turn.
+  void repeat_deletion();
 
  private:
   bool admit(const ConsumerOptions& consumer) override;

@@ -22,6 +22,7 @@ std::optional<QueueAnswer> QueueCalls::take(NodeNumber proxy, const QueueCall& c
                                             QueueCaller&& caller) {
   queue_.host().check_thread();
   if (queue_.is_being_deleted() && !std::holds_alternative<CancelCall>(call)) {
+    if (std::holds_alternative<DeleteCall>(call)) queue_.repeat_deletion();
     return QueueAnswer{.status = QueueStatus::kGone};
   }
   if (queue_.core().is_timed()) queue_.set_time();
@@ -161,10 +162,15 @@ QueueAnswer QueueCalls::answer(const CancelCall& call) {
   if (!queue_.core().cancel(call.key, call.held)) return answer;
   queue_.used();
   answer.consumers = queue_.core().consumers().count();
-  if (queue_.record().auto_delete && answer.consumers == 0 && !queue_.is_being_deleted()) {
-    queue_.begin_deletion();
-    answer.delete_now = true;
+  if (!queue_.record().auto_delete || answer.consumers != 0 || queue_.is_being_deleted())
+    return answer;
+  // A leader that does not serve may not know all consumers, so the decision waits until it does.
+  if (queue_.replication() && !queue_.core().leads()) {
+    waiting_.push_back({DeleteCall{.if_unused = true}, {}});
+    return answer;
   }
+  queue_.begin_deletion();
+  answer.delete_now = true;
   return answer;
 }
 

@@ -54,7 +54,8 @@ Payload ProxyCalls::encode(const QueueCall& call, const QueueCaller& caller, Eff
   }
   const auto* get = std::get_if<GetCall>(&call);
   effects.keeps = get && !get->no_ack;
-  effects.deletes = std::holds_alternative<DeleteCall>(call) && caller.is_nobody();
+  const auto* deletion = std::get_if<DeleteCall>(&call);
+  effects.deletes = deletion && !deletion->has_condition() && caller.is_nobody();
   return encode_call(call);
 }
 

@@ -209,6 +209,48 @@ void subscribe_to_mirrored_queue(World& world, Dice& dice) {
   });
 }
 
+// Returns whether the queue has answered, which postpones its expiry.
+bool look_into(Node& node, const std::string& queue, Time may_be_gone_at) {
+  try {
+    Client(node).get(queue, true);
+    return true;
+  } catch (const Closed& closed) {
+    if (closed.code == 404 && now() < may_be_gone_at)
+      violate(2, "{} is deleted while it is in use: {}", queue, closed.text);
+    return false;
+  }
+}
+
+// A leader that has been cut off finds its queue expired, while the next leader serves a client. A
+// deletion that is still on its way after the second look would have to follow the later
+// definition.
+void return_to_expiring_queue(World& world, Dice& dice) {
+  constexpr auto kExpiry = 3000ms;
+  const std::string name = fresh_name(dice, "expiring");
+  const std::string arguments = encoded({{"x-queue-type", amqp::Value::text("quorum")},
+                                         {"x-expires", amqp::Value::int64(kExpiry.count())}});
+  note("returns to {} when it is due", name);
+  const bool is_declared = world.attempt(world.any_node(dice), [&](Client& client) {
+    client.call<amqp::QueueDeclareOk>(
+        amqp::QueueDeclare{.queue = name, .durable = true, .arguments = arguments});
+  });
+  if (!is_declared) return;
+  world.temporary_queues[name] = [] { return true; };
+  sleep(kExpiry + 500ms);
+  Node& node = world.any_node(dice);
+  if (!look_into(node, name, {})) return;
+  sleep(1500ms);
+  const bool is_current = world.attempt(node, [&](Client& client) {
+    client.call<amqp::QueueDeclareOk>(
+        amqp::QueueDeclare{.queue = name + ".later", .exclusive = true});
+  });
+  for (Time may_be_gone_at{}; is_current && now() < world.busy_until; sleep(1s)) {
+    const Time asked_at = now();
+    if (!look_into(node, name, may_be_gone_at)) return;
+    may_be_gone_at = asked_at + kExpiry / 2;
+  }
+}
+
 // Whoever binds to a history exchange gets its last messages, wherever they were published.
 void catch_up_on_history(World& world, Dice& dice) {
   const std::string name = fresh_name(dice, "history");
@@ -268,6 +310,8 @@ constexpr Activity kSessions[] = {
     {"call by direct reply", 1, 0, call_by_direct_reply},
     {"subscribe to a mirrored queue", 2, Activity::kLingers | Activity::kNeedsCluster,
      subscribe_to_mirrored_queue},
+    {"return to an expiring queue", 3, Activity::kLingers | Activity::kNeedsCluster,
+     return_to_expiring_queue},
     {"catch up on history", 1, 0, catch_up_on_history},
     {"watch events", 1, Activity::kLingers, watch_events},
 };

@@ -1,0 +1,113 @@
+"""A node that has found a replicated queue unused does not delete it after another leader has served a client."""
+
+import contextlib
+import pathlib
+import sys
+import time
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
+
+from conformance.checks import check, expect, run_all
+from conformance.nodes import breakpoints
+from conformance.nodes.scene import EVERY_NODE, PERSISTENT, await_view, channel_at, cluster, cut_off, halted, run
+from conformance.waiting import PATIENCE, until
+
+EXPIRY = 6  # Seconds. Before a longer one, the leader would become quiescent and give up its lease.
+EXPIRING = {"durable": True, "arguments": {"x-queue-type": "quorum", "x-expires": EXPIRY * 1000}}
+AUTO_DELETE = {"durable": True, "auto_delete": True}
+
+
+def await_mirrors(name):
+    def is_mirrored():
+        return len(cluster.nodes[1].get(f"/queues/%2F/{name}").get("synchronised_slave_nodes", [])) == 2
+    until(f"the mirrors of {name}", is_mirrored, pause=0.1)
+
+
+def await_end(name):
+    until(f"the end of {name}", lambda: all(each["name"] != name for each in cluster.nodes[0].get("/queues")),
+          patience=2 * PATIENCE, pause=0.1)
+
+
+def expect_survival(name, settings, fault):
+    """A client of node 0 takes the queue up during the fault of node 1, its leader. The queue goes when it has left."""
+    with channel_at(0) as channel:
+        channel.confirm_delivery()
+        with fault:
+            channel.queue_declare(name, **settings)
+            deliveries = channel.consume(name, inactivity_timeout=20)
+            channel.basic_publish("", name, b"before", PERSISTENT, mandatory=True)
+            expect(next(deliveries)[2], b"before")
+        await_view(EVERY_NODE)
+        with channel_at(1) as late:  # Its command follows those that node 1 has kept.
+            late.queue_declare("", exclusive=True)
+        time.sleep(2)  # Nothing shows that a deletion will not be tried again.
+        channel.basic_publish("", name, b"after", PERSISTENT, mandatory=True)
+        expect(next(deliveries)[2], b"after")
+    await_end(name)
+
+
+def declare_expiring(name):
+    await_view(EVERY_NODE)
+    with channel_at(1) as channel:
+        channel.queue_declare(name, **EXPIRING)
+
+
+@contextlib.contextmanager
+def consumed_at_leader(name):
+    await_view(EVERY_NODE)
+    cluster.ctl("set_policy", "mirrors", "^mirrored", '{"ha-mode": "all"}')
+    with channel_at(1) as channel:
+        channel.queue_declare(name, **AUTO_DELETE)
+        await_mirrors(name)
+        tag = channel.basic_consume(name, lambda *_: None)
+        yield lambda: channel._impl.basic_cancel(tag) or channel.connection.process_data_events(0)
+
+
+@check("a leader that is cut off as its queue expires does not delete the queue on its return")
+def expiry_in_partition():
+    @contextlib.contextmanager
+    def fault():
+        declare_expiring("cut")
+        time.sleep(EXPIRY - 0.8)  # The queue expires before the leader's lease ends.
+        with cut_off(1):
+            yield
+
+    expect_survival("cut", EXPIRING, fault())
+
+
+@check("a cut-off leader whose last consumer leaves does not delete an auto-delete queue on its return")
+def cancel_in_partition():
+    with consumed_at_leader("mirrored.cut") as cancel:
+        expect_survival("mirrored.cut", AUTO_DELETE, cut_off(1, at_once=cancel))
+
+
+@check("a leader whose last consumer has left during a pause does not delete an auto-delete queue afterwards")
+def cancel_in_pause():
+    @contextlib.contextmanager
+    def fault(cancel):
+        with halted(1):
+            cancel()
+            yield
+
+    with consumed_at_leader("mirrored.paused") as cancel:
+        expect_survival("mirrored.paused", AUTO_DELETE, fault(cancel))
+
+
+def expiry_paused_within_turn():
+    @contextlib.contextmanager
+    def fault():
+        with breakpoints.breakpoint_in(cluster.nodes[1].process.pid, "coney::Shard::delete_queue") as await_stop:
+            declare_expiring("paused")
+            await_stop()
+            await_view({0, 2})
+            yield
+
+    expect_survival("paused", EXPIRING, fault())
+
+
+if breakpoints.IS_ALLOWED:
+    check("a leader that is paused as its queue expires does not delete the queue afterwards")(
+        expiry_paused_within_turn)
+
+if __name__ == "__main__":
+    sys.exit(run(run_all))
