@@ -207,7 +207,8 @@ Plan::Plan(std::uint64_t seed, std::string_view shortages, bool with_streams, bo
   add_steps(*this, dice, traffic_activities().first(1), 1, excluded);
   add_steps(*this, dice, traffic_activities().first(2), 1, excluded);
   add_steps(*this, dice, traffic_activities(), dice.between(0, 10), excluded);
-  add_steps(*this, dice, session_activities(), pick(dice, {2U, 6U, 16U}), excluded);
+  unsigned not_in_sessions = is_calm ? excluded | Activity::kIsFault : excluded;
+  add_steps(*this, dice, session_activities(), pick(dice, {2U, 6U, 16U}), not_in_sessions);
   if (is_calm && nodes > 1) add_steps(*this, dice, comparison_activities(), 36, excluded);
   if (!is_calm) {
     add_steps(*this, dice, operator_activities(), pick(dice, {0U, 2U, 6U, 16U}), excluded);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "tests/sim/cluster/activities/claim.h"
 #include "tests/sim/cluster/activities/crowd.h"
 #include "tests/sim/cluster/publisher.h"
 #include "tests/sim/cluster/setup.h"
@@ -221,30 +222,34 @@ bool look_into(Node& node, const std::string& queue, Time may_be_gone_at) {
   }
 }
 
-// A leader that has been cut off finds its queue expired, while the next leader serves a client. A
-// deletion that is still on its way after the second look would have to follow the later
-// definition.
+// A leader is cut off and finds its queue expired, while the next leader serves a client. An
+// earlier deletion is either known after that client's declaration, or has to lapse.
 void return_to_expiring_queue(World& world, Dice& dice) {
   constexpr auto kExpiry = 3000ms;
   const std::string name = fresh_name(dice, "expiring");
   const std::string arguments = encoded({{"x-queue-type", amqp::Value::text("quorum")},
                                          {"x-expires", amqp::Value::int64(kExpiry.count())}});
-  note("returns to {} when it is due", name);
-  const bool is_declared = world.attempt(world.any_node(dice), [&](Client& client) {
+  Node &home = world.any_node(dice), &node = other_node(world, dice, home);
+  const bool is_declared = world.attempt(home, [&](Client& client) {
     client.call<amqp::QueueDeclareOk>(
         amqp::QueueDeclare{.queue = name, .durable = true, .arguments = arguments});
   });
   if (!is_declared) return;
   world.temporary_queues[name] = [] { return true; };
-  sleep(kExpiry + 500ms);
-  Node& node = world.any_node(dice);
+  sleep(kExpiry - os::draw(dice, 0s, 1s));
+  const Disturbance disturbance(world);
+  note("cuts off {} as {} expires", home.name(), name);
+  std::optional<Cuts> cuts(std::in_place);
+  cuts->isolate(world, home);
   if (!look_into(node, name, {})) return;
   sleep(1500ms);
   const bool is_current = world.attempt(node, [&](Client& client) {
     client.call<amqp::QueueDeclareOk>(
         amqp::QueueDeclare{.queue = name + ".later", .exclusive = true});
   });
-  for (Time may_be_gone_at{}; is_current && now() < world.busy_until; sleep(1s)) {
+  cuts.reset();
+  Time may_be_gone_at{};
+  for (const Time end = now() + 6s; is_current && now() < end; sleep(500ms)) {
     const Time asked_at = now();
     if (!look_into(node, name, may_be_gone_at)) return;
     may_be_gone_at = asked_at + kExpiry / 2;
@@ -310,7 +315,7 @@ constexpr Activity kSessions[] = {
     {"call by direct reply", 1, 0, call_by_direct_reply},
     {"subscribe to a mirrored queue", 2, Activity::kLingers | Activity::kNeedsCluster,
      subscribe_to_mirrored_queue},
-    {"return to an expiring queue", 3, Activity::kLingers | Activity::kNeedsCluster,
+    {"return to an expiring queue", 2, Activity::kIsFault | Activity::kNeedsCluster,
      return_to_expiring_queue},
     {"catch up on history", 1, 0, catch_up_on_history},
     {"watch events", 1, Activity::kLingers, watch_events},
