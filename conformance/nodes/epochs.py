@@ -284,6 +284,26 @@ def late_end_of_share_before_restarts(first, second, _third):
         expect(first.connect("colleague").subscribe("$share/group/work").texts(1), ["kept"])
 
 
+def end_of_share_in_power_cut(first, second, third):
+    leaver, joiner = second.connect("leaver").subscribe("$share/group/work"), first.connect("worker", **LASTING)
+    pids, deletion = [node.process.pid for node in cluster.nodes], "coney::PermittedCommand::end_of_life"
+    with concurrent.futures.ThreadPoolExecutor() as pool, breakpoints.breakpoint_in(pids[0], deletion) as await_joiner:
+        with breakpoints.breakpoint_in(pids[1], deletion) as await_leaver:
+            await_view(EVERY_NODE)
+            leaver.drop()
+            await_leaver()
+            pool.submit(joiner.subscribe, "$share/group/work")
+            await_joiner()
+            for node in cluster.nodes:
+                node.process.kill()
+    with without(1):
+        with without(0, 2):
+            pass
+        colleague = third.connect("colleague").subscribe("$share/group/work")
+        expect(third.connect("writer").publish("work", "served"), 0)
+        expect(colleague.texts(1), ["served"])
+
+
 def will_paused_within_turn(first, second, _third):
     watcher = first.connect("watcher", **LASTING).subscribe("status")
     client = second.connect("device", will=Will("status", retain=True))
@@ -309,6 +329,8 @@ if breakpoints.IS_ALLOWED:
         end_of_share_paused_across_restarts)
     across_nodes(Place, "a restarted node keeps a shared subscription that another node has failed to end")(
         late_end_of_share_before_restarts)
+    across_nodes(Place, "two nodes serve a shared subscription that changed hands as all three failed")(
+        end_of_share_in_power_cut)
     across_nodes(Place, "a will that has waited out a pause replaces no newer retained message")(
         will_paused_within_turn)
     across_nodes(Place, "a pause between two readings of a clock lets no CONNECT wipe a newer session")(

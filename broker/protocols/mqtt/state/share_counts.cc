@@ -12,10 +12,10 @@
 namespace coney {
 namespace {
 
-constexpr std::uint64_t kUntilOverdue = 5000;  // Milliseconds.
+constexpr std::uint64_t kUntilOverdue = 5000, kUntilDenied = kUntilOverdue + 2000;  // Milliseconds.
 
 // Marks and denials are tombstones, so they leave the log by themselves. The queue's id and the
-// filter follow. A denial's epoch is the position up to which no mark has retired the queue.
+// filter follow. A denial's epoch is the position up to which the queue's marks do not count.
 constexpr std::string_view kRetires{"\0retires ", 9}, kKeeps{"\0keeps ", 7};
 
 std::string key_of(std::string_view kind, const std::pair<std::string, StoredQueueId>& queue) {
@@ -54,14 +54,12 @@ void ShareCounts::change(const Shares& before, const Shares& now) {
 void ShareCounts::on_other_key(std::string_view key) {
   if (!key.starts_with(kRetires)) return;
   const Marked queue = queue_in_mark(key);
+  const QueuePosition position = table_.log->index().entries().find(key)->second.position;
   if (!counts_.contains(queue.first)) {
-    retired_[queue] = table_.shard.uptime() + kUntilOverdue;
+    retired_[queue] = {position, table_.shard.uptime() + kUntilOverdue};
     doubtful_.erase(queue);
   } else if (!retired_.contains(queue) && !doubtful_.contains(queue)) {
-    const KeyVersion version{table_.log->index().entries().find(key)->second.position};
-    table_.after(0, [this, denial = key_of(kKeeps, queue), version] {
-      table_.log->write({denial, version}, [] {});
-    });
+    deny(queue, position);
   }
 }
 
@@ -77,8 +75,15 @@ void ShareCounts::on_reload() {
        mark != entries.end() && mark->first.starts_with(kRetires); ++mark) {
     const Marked queue = queue_in_mark(mark->first);
     if (!retired_.contains(queue) && !is_denied(queue, mark->second.position))
-      doubtful_[queue] = mark->second.position;
+      doubtful_[queue] = {mark->second.position, table_.shard.uptime() + kUntilDenied};
   }
+}
+
+// The log's observer must not write.
+void ShareCounts::deny(const Marked& queue, QueuePosition mark) {
+  table_.after(0, [this, key = key_of(kKeeps, queue), mark] {
+    table_.log->write({key, {.epoch = mark}}, [] {});
+  });
 }
 
 bool ShareCounts::is_denied(const Marked& queue, QueuePosition mark) const {
@@ -91,26 +96,32 @@ void ShareCounts::repeat_doubtful_marks(const Shares& joined) {
   std::vector<std::string> marks;
   for (const SharedSubscription& share : joined) {
     for (const auto& [queue, mark] : entries_of_filter(doubtful_, share.filter)) {
-      if (!counts_.contains(share.filter) && !is_denied(queue, mark))
+      if (!counts_.contains(share.filter) && !is_denied(queue, mark.position))
         marks.push_back(key_of(kRetires, queue));
     }
   }
   for (const std::string& mark : marks) table_.log->write({mark}, [] {});
 }
 
-// After the topology's answer, this node has learnt of each queue that the known marks name.
+// After the topology's answer, this node has learnt of each queue that the known marks name, and of
+// each deletion that came before the known denials.
 void ShareCounts::settle_doubts() {
+  const std::uint64_t now = table_.shard.uptime();
+  for (auto& [queue, mark] : doubtful_) {
+    if (!counts_.contains(queue.first)) unused_.try_emplace(queue.first, now);
+    if (now < mark.due) continue;
+    mark.due = UINT64_MAX;
+    deny(queue, mark.position);
+  }
   const auto settle = table_.if_alive([this, known = table_.log->index().end()] {
+    const KeyedIndex::Entries& entries = table_.log->index().entries();
     std::erase_if(doubtful_, [&](const auto& each) {
       const auto& [marked, mark] = each;
       const CatalogQueue* queue = queue_of(marked.first);
-      return (mark < known && (!queue || queue->stored_id != marked.second)) ||
-             is_denied(marked, mark) ||
-             !table_.log->index().entries().contains(key_of(kRetires, marked));
+      if (!queue || queue->stored_id != marked.second) return mark.position < known;
+      return is_denied(marked, mark.position) ? entries.at(key_of(kKeeps, marked)).position < known
+                                              : !entries.contains(key_of(kRetires, marked));
     });
-    for (const auto& [filter, id] : std::views::keys(doubtful_)) {
-      if (!counts_.contains(filter)) unused_.try_emplace(filter, table_.shard.uptime());
-    }
   });
   submit(table_.shard, PermittedCommand::catching_up(),
          table_.shard.back_here<TopologyAnswer>([settle](const TopologyAnswer& answer) {
@@ -134,7 +145,7 @@ void ShareCounts::make_room(const Shares& joined, std::function<void()> then) {
 
 void ShareCounts::await_room(const std::string& filter, std::function<void()> then) {
   constexpr std::uint64_t kLookAgain = 100;  // Milliseconds.
-  if (entries_of_filter(doubtful_, filter).empty()) return delete_retired(filter, std::move(then));
+  if (entries_of_filter(doubtful_, filter).empty()) return delete_retired(filter, then);
   table_.after(kLookAgain, [this, filter, then = std::move(then)] { await_room(filter, then); });
 }
 
@@ -148,11 +159,13 @@ void ShareCounts::clean_up_overdue() {
     retire(filter, [] {});
   }
   // Only the topology can tell a deleted queue from one that this node has yet to learn of.
-  for (auto& [retired, due] : retired_) {
-    if (now < due) continue;
-    due = UINT64_MAX;
-    delete_retired(retired.first, [] {});
+  std::vector<std::string> overdue;
+  for (auto& [retired, mark] : retired_) {
+    if (now < mark.due) continue;
+    mark.due = UINT64_MAX;
+    overdue.push_back(retired.first);
   }
+  for (const std::string& filter : overdue) delete_retired(filter, [] {});
 }
 
 // A client of another protocol may still consume from the queue.
@@ -169,20 +182,29 @@ void ShareCounts::retire(const std::string& filter, const std::function<void()>&
                 });
 }
 
-// Tries until the subscription has no retired queue.
-void ShareCounts::delete_retired(const std::string& filter, std::function<void()> then) {
-  constexpr std::uint64_t kAfterFailure = 1000;  // Milliseconds.
+// Tries until the subscription has no retired queue. REQUIRES: the log has just been read.
+void ShareCounts::delete_retired(const std::string& filter, const std::function<void()>& then) {
   const auto queues = entries_of_filter(retired_, filter);
   if (queues.empty()) return then();
   const Marked retired = queues.front().first;
-  const auto again = [this, filter, then = std::move(then)] { delete_retired(filter, then); };
-  const auto deleted = table_.if_alive([this, retired, again] {
+  const auto deleted = table_.if_alive([this, retired, then] {
     retired_.erase(retired);
-    again();
+    delete_retired(retired.first, then);
   });
-  const auto failed = table_.if_alive([this, again] { table_.after(kAfterFailure, again); });
+  if (is_denied(retired, queues.front().second.position)) return deleted();
+  const auto failed = table_.if_alive([this, filter, then] { delete_later(filter, then); });
   delete_queue_by_id(table_.shard, {table_.vhost, shared_queue_name(filter), retired.second},
                      [deleted, failed](bool is_gone) { is_gone ? deleted() : failed(); });
+}
+
+// The other nodes may have denied the mark while this one had no majority.
+void ShareCounts::delete_later(const std::string& filter, const std::function<void()>& then) {
+  constexpr std::uint64_t kAfterFailure = 1000;  // Milliseconds.
+  table_.after(kAfterFailure, [this, filter, then] {
+    table_.log->catch_up([this, filter, then](bool is_current) {
+      is_current ? delete_retired(filter, then) : delete_later(filter, then);
+    });
+  });
 }
 
 }  // namespace coney

@@ -11,7 +11,7 @@
 // *doubtful*, and no session joins through this node until one of these settles it:
 // - The queue is gone, or a new mark retires it.
 // - A node that has counted at the mark writes a *denial*, which says that the queue stays.
-// - The mark leaves the log. It stays while a node is out of reach and may yet act on it.
+// - No such node acts in time, so this node writes the denial. That also ends a retirement.
 
 #include <cstdint>
 #include <functional>
@@ -58,20 +58,24 @@ class ShareCounts {
 
  private:
   using Marked = std::pair<std::string, StoredQueueId>;  // A filter and one of its queues.
+  struct Mark {
+    QueuePosition position = 0;
+    std::uint64_t due = 0;  // The uptime at which this node deletes the queue, or denies the mark.
+  };
 
   const CatalogQueue* queue_of(const std::string& filter) const;
+  void deny(const Marked& queue, QueuePosition mark);
   bool is_denied(const Marked& queue, QueuePosition mark) const;
   void settle_doubts();
   void await_room(const std::string& filter, std::function<void()> then);
   void retire(const std::string& filter, const std::function<void()>& then);
-  void delete_retired(const std::string& filter, std::function<void()> then);
+  void delete_retired(const std::string& filter, const std::function<void()>& then);
+  void delete_later(const std::string& filter, const std::function<void()>& then);
 
   SessionTable& table_;
   std::map<std::string, std::size_t> counts_;
-  // Both have the uptime at which to try again.
-  std::map<std::string, std::uint64_t> unused_;  // By filter.
-  std::map<Marked, std::uint64_t> retired_;
-  std::map<Marked, QueuePosition> doubtful_;  // With the mark's position.
+  std::map<std::string, std::uint64_t> unused_;  // The uptime of the next attempt, by filter.
+  std::map<Marked, Mark> retired_, doubtful_;
 };
 
 }  // namespace coney
