@@ -11,7 +11,7 @@
 
 namespace coney {
 
-constexpr std::uint64_t kBetweenTries = 20;  // Milliseconds.
+constexpr std::uint64_t kBetweenTries = 20, kBetweenDeletions = 1000;  // Milliseconds.
 
 MessageQueue::MessageQueue(QueueHost& host, QueueJournal& journal, QueueId id,
                            std::shared_ptr<const QueueRecord> record, QueueSettingsPtr settings,
@@ -179,6 +179,8 @@ void MessageQueue::on_time() {
   }
   if (host_.wall_time() >= wakes_at_) wakes_at_ = UINT64_MAX;
   if (uptime >= wakes_at_uptime_) wakes_at_uptime_ = UINT64_MAX;
+  if (is_being_deleted_ && replication_ && uptime >= last_used_ + kBetweenDeletions)
+    repeat_deletion();
   if (is_being_deleted_ || !serves()) return;
   set_time();
   core_.set_steady_time(uptime);
@@ -193,7 +195,7 @@ void MessageQueue::on_time() {
   calls_.serve();
   if (relay_) relay_->pass_on_due();
   if (is_unused() && uptime >= last_used_ + expiry()) {
-    is_being_deleted_ = true;
+    begin_deletion();
     host_.delete_queue(id_, deletion_reason::kExpired);
     return;
   }
@@ -204,11 +206,25 @@ void MessageQueue::used() {
   if (core_.settings().expires) last_used_ = host_.uptime();
 }
 
+void MessageQueue::begin_deletion() {
+  assert(!is_being_deleted_);
+  is_being_deleted_ = true;
+  await_deletion();
+}
+
+// The deletion of a replicated queue may lapse.
+void MessageQueue::await_deletion() {
+  if (!replication_) return;
+  last_used_ = host_.uptime();
+  host_.wake_queue_at_uptime(id_, last_used_ + kBetweenDeletions);
+}
+
 // A leader without its lease may have a successor, under which the queue is in use again.
 void MessageQueue::repeat_deletion() {
+  await_deletion();
   if (replication_ && !core_.leads()) return request_end_turn();
   if (core_.settings().is_of_exchange()) return host_.delete_queue(id_, deletion_reason::kUnneeded);
-  const bool has_expired = is_unused() && !record_->auto_delete;
+  const bool has_expired = core_.settings().expires && !record_->auto_delete;
   host_.delete_queue(id_, has_expired ? deletion_reason::kExpired : std::string_view());
 }
 
@@ -325,9 +341,8 @@ void MessageQueue::retry_dead_letters() {
 }
 
 void MessageQueue::compact() {
-  if (is_being_deleted_ && replication_) replication_->on_time();  // That checks the lease.
   // Whoever was to have the queue deleted may have failed, or have died before that.
-  if (is_being_deleted_) repeat_deletion();
+  if (is_being_deleted_) replication_ ? await_deletion() : repeat_deletion();
   core_.lanes().compact();
   for (auto& lane : lanes_.storages()) lane.storage->compact();
   cache_.offer_rest();
@@ -359,8 +374,9 @@ void MessageQueue::delete_if_forgotten() {
   if (!decides || has_messages || purpose == QueuePurpose::kState ||
       (exchange && exchange->has_queue_for(purpose)))
     last_used_ = host_.uptime();
-  if (host_.uptime() > last_used_ + kUntilForgotten && !std::exchange(is_being_deleted_, true))
-    host_.delete_queue(id_, deletion_reason::kUnneeded);
+  if (is_being_deleted_ || host_.uptime() <= last_used_ + kUntilForgotten) return;
+  begin_deletion();
+  host_.delete_queue(id_, deletion_reason::kUnneeded);
 }
 
 // ---- replication ----

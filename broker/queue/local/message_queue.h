@@ -126,10 +126,7 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
   // The first half of retire(), after which the queue only sends its dead letters.
   void dismiss_clients();
   // REQUIRES: !is_being_deleted()
-  void begin_deletion() {
-    assert(!is_being_deleted_);
-    is_being_deleted_ = true;
-  }
+  void begin_deletion();
   // Asks the topology again. REQUIRES: is_being_deleted(), and the lease was checked in this turn.
   void repeat_deletion();
 
@@ -163,6 +160,7 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
   void arm_uptime_timer();
   bool is_unused() const;
   std::uint64_t expiry() const;
+  void await_deletion();
   void delete_if_forgotten();
   void let_go();
 
@@ -180,7 +178,7 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
   // Milliseconds of QueueHost::uptime().
   std::uint64_t wakes_about_ = 0;  // The same as wakes_at_, unless the clock is set back.
   std::uint64_t wakes_at_uptime_ = UINT64_MAX;
-  std::uint64_t last_used_ = 0;  // for its expiry
+  std::uint64_t last_used_ = 0;  // For its expiry, or of the last request for its deletion.
   DeliveryHolds holds_;
   Lifetime lifetime_;
   WaitSampler sampler_;
