@@ -68,7 +68,7 @@ void Shard::answer(QueueCaller caller, QueueId queue, QueueAnswer answer) {
   } else if (caller.then) {
     caller.then(std::move(answer));
   } else if (answer.delete_now) {
-    delete_queue(queue, {});
+    delete_queue(queue, {}, answer.found_at);
   }
 }
 
@@ -106,19 +106,14 @@ void Shard::queue_changed(QueueId queue) {
 }
 
 // Asks the topology to delete a queue, because of an answer that nobody waits for (any more).
-void Shard::delete_queue(QueueId id, std::string_view reason) {
-  constexpr std::chrono::seconds kLongestTurn{1};
+void Shard::delete_queue(QueueId id, std::string_view reason, FoundAt found_at) {
   Queue* queue = queues_->find(id);
   if (!queue) return;
   const QueueRecord& record = queue->record();
   const StoredQueueId stored = catalog().stored_id(record.vhost, record.name, id);
   if (reason.empty())
     reason = record.auto_delete ? deletion_reason::kAutoDelete : deletion_reason::kUnfinished;
-  // After a pause within this turn, the queue may be in use under another leader.
-  if (queue->is_replicated() && reason != deletion_reason::kUnfinished &&
-      Clock::now() > now() + kLongestTurn)
-    return;
-  topology().submit({}, DeleteQueue{record.vhost, record.name, stored, reason});
+  topology().submit({}, DeleteQueue{record.vhost, record.name, stored, reason, {}, found_at});
 }
 
 void Shard::confirm(const ConfirmMail& confirm) {

@@ -1,7 +1,6 @@
 #include "broker/topology/topology.h"
 
 #include <algorithm>
-#include <array>
 #include <cassert>
 #include <condition_variable>
 #include <deque>
@@ -25,19 +24,10 @@ namespace {
 constexpr std::chrono::seconds kTryAgain{1};
 constexpr std::chrono::seconds kReconcileAgain{5};
 constexpr std::chrono::seconds kLongestInLine{15};
-constexpr std::chrono::seconds kUntilLapsed{1};
 
-// The leader of a replicated queue has found it unused. That holds only until another leader may
-// serve clients, so such a deletion is made at once or not at all. A queue that is due asks again.
-bool may_lapse(const TopologyCommand& command, const Catalog& catalog) {
-  using namespace deletion_reason;
+FoundAt finding_of(const TopologyCommand& command) {
   const auto* deletion = std::get_if<DeleteQueue>(&command);
-  if (!deletion ||
-      !std::ranges::contains(std::array{kExpired, kAutoDelete, kUnneeded}, deletion->reason))
-    return false;
-  const Vhost* vhost = catalog.find_vhost(deletion->vhost);
-  const CatalogQueue* queue = vhost ? vhost->find_queue(deletion->name) : nullptr;
-  return queue && !queue->members.empty();
+  return deletion ? deletion->found_at : std::nullopt;
 }
 
 }  // namespace
@@ -567,7 +557,7 @@ void Topology::Thread::end_batch(std::optional<ProtocolError> failed) {
 // majority again.
 void Topology::Thread::postpone(const Submitted& one) {
   if (node_.name.empty() || one.then || one.reply_to.valid()) return;
-  if (may_lapse(one.command, state_.catalog())) return;
+  if (finding_of(one.command)) return;  // The queue looks at its use again.
   // A queue that is due asks for its deletion again and again.
   const auto* deletion = std::get_if<DeleteQueue>(&one.command);
   const auto is_same = [deletion](const Submitted& other) {
@@ -591,8 +581,8 @@ ProtocolError Topology::Thread::about(const TopologyCommand& command, ProtocolEr
 TopologyAnswer Topology::Thread::execute_one(const Submitted& one) {
   if (one.chain && one.chain->failed) return {.skipped = true};
   if (one.valid_until && log_->position() > *one.valid_until) return {.skipped = true};
-  if (may_lapse(one.command, state_.catalog()) &&
-      ChangeLog::Clock::now() > one.since + kUntilLapsed)
+  if (const FoundAt found_at = finding_of(one.command);
+      found_at && ChangeLog::Clock::now() > *found_at + kUntilLapsed)
     return {.skipped = true};
   state_.act_for(one.actor);
   TopologyAnswer answer = execute(state_, one.command);

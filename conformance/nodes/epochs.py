@@ -287,15 +287,16 @@ def late_end_of_share_before_restarts(first, second, _third):
 def end_of_share_in_power_cut(first, second, third):
     leaver, joiner = second.connect("leaver").subscribe("$share/group/work"), first.connect("worker", **LASTING)
     pids, deletion = [node.process.pid for node in cluster.nodes], "coney::PermittedCommand::end_of_life"
-    with concurrent.futures.ThreadPoolExecutor() as pool, breakpoints.breakpoint_in(pids[0], deletion) as await_joiner:
-        with breakpoints.breakpoint_in(pids[1], deletion) as await_leaver:
-            await_view(EVERY_NODE)
-            leaver.drop()
-            await_leaver()
-            pool.submit(joiner.subscribe, "$share/group/work")
-            await_joiner()
-            for node in cluster.nodes:
-                node.process.kill()
+    with (concurrent.futures.ThreadPoolExecutor() as pool,
+          breakpoints.breakpoint_in(pids[0], deletion) as await_joiner,
+          breakpoints.breakpoint_in(pids[1], deletion) as await_leaver):
+        await_view(EVERY_NODE)
+        leaver.drop()
+        await_leaver()
+        pool.submit(joiner.subscribe, "$share/group/work")
+        await_joiner()
+        for node in cluster.nodes:
+            node.process.kill()
     with without(1):
         with without(0, 2):
             pass

@@ -9,7 +9,18 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 
 from conformance.checks import check, expect, run_all
 from conformance.nodes import breakpoints
-from conformance.nodes.scene import EVERY_NODE, PERSISTENT, await_view, channel_at, cluster, cut_off, halted, run
+from conformance.nodes.scene import (
+    EVERY_NODE,
+    PERSISTENT,
+    await_view,
+    channel_at,
+    cluster,
+    cut_off,
+    halted,
+    paused,
+    refusal,
+    run,
+)
 from conformance.waiting import PATIENCE, until
 
 EXPIRY = 6  # Seconds. Before a longer one, the leader would become quiescent and give up its lease.
@@ -17,9 +28,14 @@ EXPIRING = {"durable": True, "arguments": {"x-queue-type": "quorum", "x-expires"
 AUTO_DELETE = {"durable": True, "auto_delete": True}
 
 
-def await_mirrors(name):
+def declare_mirrored(name):
     def is_mirrored():
         return len(cluster.nodes[1].get(f"/queues/%2F/{name}").get("synchronised_slave_nodes", [])) == 2
+
+    await_view(EVERY_NODE)
+    cluster.ctl("set_policy", "mirrors", "^mirrored", '{"ha-mode": "all"}')
+    with channel_at(1) as channel:
+        channel.queue_declare(name, **AUTO_DELETE)
     until(f"the mirrors of {name}", is_mirrored, pause=0.1)
 
 
@@ -54,11 +70,8 @@ def declare_expiring(name):
 
 @contextlib.contextmanager
 def consumed_at_leader(name):
-    await_view(EVERY_NODE)
-    cluster.ctl("set_policy", "mirrors", "^mirrored", '{"ha-mode": "all"}')
+    declare_mirrored(name)
     with channel_at(1) as channel:
-        channel.queue_declare(name, **AUTO_DELETE)
-        await_mirrors(name)
         tag = channel.basic_consume(name, lambda *_: None)
         yield lambda: channel._impl.basic_cancel(tag) or channel.connection.process_data_events(0)
 
@@ -91,6 +104,21 @@ def cancel_in_pause():
 
     with consumed_at_leader("mirrored.paused") as cancel:
         expect_survival("mirrored.paused", AUTO_DELETE, fault(cancel))
+
+
+@check("a cancel during a change of leader deletes an auto-delete queue at once, unless another consumer stays")
+def cancel_in_election():
+    names = ["mirrored.last", "mirrored.shared"]
+    for name in names:
+        declare_mirrored(name)
+    with channel_at(0) as leaves, channel_at(2) as stays:
+        stays.basic_consume("mirrored.shared", lambda *_: None)
+        tags = [leaves.basic_consume(name, lambda *_: None) for name in names]
+        with paused(1):
+            for tag in tags:
+                leaves.basic_cancel(tag)
+            expect(leaves.queue_declare("mirrored.shared", passive=True).method.queue, "mirrored.shared")
+            expect(refusal(lambda: leaves.queue_declare("mirrored.last", passive=True))[0], 404)
 
 
 def expiry_paused_within_turn():

@@ -9,6 +9,7 @@
 #include <optional>
 #include <variant>
 
+#include "broker/base/lapse.h"
 #include "broker/model/arguments/stream_reading.h"
 #include "broker/queue/core/queue_core.h"
 #include "broker/queue/interfaces/stream_call.h"
@@ -145,6 +146,8 @@ struct QueueAnswer {
   GroupStatus group{};                           // of StatusCall
   bool wants_more = false;                       // the same: QueueCore::wants_more()
   std::shared_ptr<const StreamAnswer> stream{};  // Is set if a StreamCall has kOk.
+  FoundAt
+      found_at{};  // Of delete_now, at the proxy of an auto-delete queue. It stays on this node.
 };
 
 // The queue has not carried out the call, or nobody knows: it has no leader, its node is down, or

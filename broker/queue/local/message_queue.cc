@@ -196,8 +196,7 @@ void MessageQueue::on_time() {
   if (relay_) relay_->pass_on_due();
   if (is_unused() && uptime >= last_used_ + expiry()) {
     begin_deletion();
-    host_.delete_queue(id_, deletion_reason::kExpired);
-    return;
+    return host_.delete_queue(id_, deletion_reason::kExpired, found_now());
   }
   changed();
 }
@@ -223,9 +222,14 @@ void MessageQueue::await_deletion() {
 void MessageQueue::repeat_deletion() {
   await_deletion();
   if (replication_ && !core_.leads()) return request_end_turn();
-  if (core_.settings().is_of_exchange()) return host_.delete_queue(id_, deletion_reason::kUnneeded);
-  const bool has_expired = core_.settings().expires && !record_->auto_delete;
-  host_.delete_queue(id_, has_expired ? deletion_reason::kExpired : std::string_view());
+  std::string_view reason;
+  if (core_.settings().expires && !record_->auto_delete) reason = deletion_reason::kExpired;
+  if (core_.settings().is_of_exchange()) reason = deletion_reason::kUnneeded;
+  host_.delete_queue(id_, reason, found_now());
+}
+
+FoundAt MessageQueue::found_now() const {
+  return replication_ ? FoundAt(host_.now()) : std::nullopt;
 }
 
 bool MessageQueue::is_unused() const {
@@ -376,7 +380,7 @@ void MessageQueue::delete_if_forgotten() {
     last_used_ = host_.uptime();
   if (is_being_deleted_ || host_.uptime() <= last_used_ + kUntilForgotten) return;
   begin_deletion();
-  host_.delete_queue(id_, deletion_reason::kUnneeded);
+  host_.delete_queue(id_, deletion_reason::kUnneeded, found_now());
 }
 
 // ---- replication ----

@@ -160,6 +160,7 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
   void arm_uptime_timer();
   bool is_unused() const;
   std::uint64_t expiry() const;
+  FoundAt found_now() const;
   void await_deletion();
   void delete_if_forgotten();
   void let_go();

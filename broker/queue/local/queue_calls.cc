@@ -162,15 +162,13 @@ QueueAnswer QueueCalls::answer(const CancelCall& call) {
   if (!queue_.core().cancel(call.key, call.held)) return answer;
   queue_.used();
   answer.consumers = queue_.core().consumers().count();
-  if (!queue_.record().auto_delete || answer.consumers != 0 || queue_.is_being_deleted())
-    return answer;
-  // A leader that does not serve may not know all consumers, so the decision waits until it does.
-  if (queue_.replication() && !queue_.core().leads()) {
-    waiting_.push_back({DeleteCall{.if_unused = true}, {}});
-    return answer;
+  // A leader that does not serve may not know all consumers, so the proxy has to ask again.
+  const bool decides = !queue_.replication() || queue_.core().leads();
+  if (queue_.record().auto_delete && answer.consumers == 0 && !queue_.is_being_deleted() &&
+      decides) {
+    queue_.begin_deletion();
+    answer.delete_now = true;
   }
-  queue_.begin_deletion();
-  answer.delete_now = true;
   return answer;
 }
 

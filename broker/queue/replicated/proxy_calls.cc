@@ -31,11 +31,19 @@ std::optional<QueueAnswer> ProxyCalls::call(const QueueCall& call, QueueCaller c
   const std::optional<Sequence> number =
       flush ? session_.flush(flush->positions) : session_.call(encode(call, caller, effects));
   if (!number) return QueueAnswer{.status = QueueStatus::kTakenBack};
+  await_answer(call, *number, std::move(caller), effects);
+  return std::nullopt;
+}
+
+void ProxyCalls::await_answer(const QueueCall& call, Sequence number, QueueCaller caller,
+                              Effects effects) {
+  const auto* deletion = std::get_if<DeleteCall>(&call);
+  if (proxy_.record().auto_delete && (effects.cancels != 0 || (deletion && deletion->if_unused)))
+    effects.asked_at = proxy_.host().now();
   const std::uint64_t rest =
       caller.rest_of(patience_at(proxy_, call, session_.leader()), proxy_.host().now());
   const auto patience = caller.is_nobody() ? std::nullopt : std::optional(rest);
-  add(*number, std::move(caller), patience, effects);
-  return std::nullopt;
+  add(number, std::move(caller), patience, effects);
 }
 
 void ProxyCalls::browse(const BrowseCall& call, BrowseThen then) {
@@ -88,8 +96,27 @@ void ProxyCalls::answered(Sequence number, const Payload& payload) {
   if (effects.subscribes != 0) consumers_.subscribed(effects.subscribes, answer);
   if (effects.cancels != 0) consumers_.remove(effects.cancels);
   if (effects.deletes) answer.delete_now = true;
+  if (needs_follow_up(effects, answer)) {
+    const QueueCall again = DeleteCall{.if_unused = true};
+    return await_answer(again, session_.call(encode_call(again)),
+                        std::get<QueueCaller>(std::move(call->requester)),
+                        {.follow_ups = static_cast<std::uint8_t>(effects.follow_ups + 1)});
+  }
+  if (effects.follow_ups != 0) answer.status = QueueStatus::kOk;
+  answer.found_at = effects.asked_at;
   proxy_.host().answer(std::get<QueueCaller>(std::move(call->requester)), proxy_.id(),
                        std::move(answer));
+}
+
+// The last consumer of an auto-delete queue has left, but no leader that serves has decided yet, or
+// its answer has taken so long that the deletion would lapse.
+bool ProxyCalls::needs_follow_up(const Effects& effects, const QueueAnswer& answer) const {
+  constexpr std::uint8_t kMostFollowUps = 3;
+  if (!effects.asked_at || (effects.cancels == 0 && effects.follow_ups == 0) ||
+      effects.follow_ups == kMostFollowUps || answer.status != QueueStatus::kOk)
+    return false;
+  return answer.delete_now ? proxy_.host().now() > *effects.asked_at + kUntilLapsed / 2
+                           : answer.consumers == 0;
 }
 
 void ProxyCalls::flushed(Sequence number, bool is_whole) {

@@ -35,12 +35,16 @@ class ProxyCalls {
     ProxyConsumer cancels = 0;
     bool deletes = false;
     bool keeps = false;  // The message in the answer is to be settled.
+    FoundAt asked_at{};  // Is set if the answer may say that an auto-delete queue is unused.
+    std::uint8_t follow_ups = 0;  // The call follows a cancel, and its answer stands for that one.
   };
   using Call = PendingCalls<Effects>::Call;
 
   Payload encode(const QueueCall& call, const QueueCaller& caller, Effects& effects);
   void add(Sequence number, Requester requester, std::optional<std::uint64_t> patience,
            const Effects& effects);
+  void await_answer(const QueueCall& call, Sequence number, QueueCaller caller, Effects effects);
+  bool needs_follow_up(const Effects& effects, const QueueAnswer& answer) const;
   void wake_for_deadline();
   bool give_up(Sequence number, const Effects& effects);
 

@@ -64,8 +64,9 @@ void delete_session_queue(Shard& shard, const std::string& vhost, const std::str
 void delete_queue_by_id(Shard& shard, DeleteQueue deletion, std::function<void(bool)> then) {
   deletion.reason = deletion_reason::kSessionEnded;
   submit(shard, PermittedCommand::end_of_life(std::move(deletion)),
-         shard.back_here<TopologyAnswer>(
-             [then = std::move(then)](const TopologyAnswer& answer) { then(!answer.error); }));
+         shard.back_here<TopologyAnswer>([then = std::move(then)](const TopologyAnswer& answer) {
+           then(!answer.error && !answer.skipped);
+         }));
 }
 
 void ask_if_unused(Shard& shard, QueueId queue, std::function<void(bool)> then) {

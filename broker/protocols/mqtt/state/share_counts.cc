@@ -12,7 +12,8 @@
 namespace coney {
 namespace {
 
-constexpr std::uint64_t kUntilOverdue = 5000, kUntilDenied = kUntilOverdue + 2000;  // Milliseconds.
+// All are milliseconds.
+constexpr std::uint64_t kUntilOverdue = 5000, kUntilDenied = 6000, kAfterFailure = 1000;
 
 // Marks and denials are tombstones, so they leave the log by themselves. The queue's id and the
 // filter follow. A denial's epoch is the position up to which the queue's marks do not count.
@@ -56,7 +57,8 @@ void ShareCounts::on_other_key(std::string_view key) {
   const Marked queue = queue_in_mark(key);
   const QueuePosition position = table_.log->index().entries().find(key)->second.position;
   if (!counts_.contains(queue.first)) {
-    retired_[queue] = {position, table_.shard.uptime() + kUntilOverdue};
+    const std::uint64_t now = table_.shard.uptime();
+    retired_[queue] = {position, now + kUntilOverdue, now + kUntilDenied};
     doubtful_.erase(queue);
   } else if (!retired_.contains(queue) && !doubtful_.contains(queue)) {
     deny(queue, position);
@@ -74,9 +76,12 @@ void ShareCounts::on_reload() {
   for (auto mark = entries.lower_bound(kRetires);
        mark != entries.end() && mark->first.starts_with(kRetires); ++mark) {
     const Marked queue = queue_in_mark(mark->first);
-    if (!retired_.contains(queue) && !is_denied(queue, mark->second.position))
-      doubtful_[queue] = {mark->second.position, table_.shard.uptime() + kUntilDenied};
+    if (!retired_.contains(queue)) doubt(queue, mark->second.position);
   }
+}
+
+void ShareCounts::doubt(const Marked& queue, QueuePosition mark) {
+  doubtful_[queue] = {.position = mark, .denies_at = table_.shard.uptime() + kUntilDenied};
 }
 
 // The log's observer must not write.
@@ -104,23 +109,24 @@ void ShareCounts::repeat_doubtful_marks(const Shares& joined) {
 }
 
 // After the topology's answer, this node has learnt of each queue that the known marks name, and of
-// each deletion that came before the known denials.
+// each deletion that was made before the question.
 void ShareCounts::settle_doubts() {
   const std::uint64_t now = table_.shard.uptime();
   for (auto& [queue, mark] : doubtful_) {
     if (!counts_.contains(queue.first)) unused_.try_emplace(queue.first, now);
-    if (now < mark.due) continue;
-    mark.due = UINT64_MAX;
-    deny(queue, mark.position);
+    if (is_denied(queue, mark.position)) {
+      mark.denied_at = std::min(mark.denied_at, now);
+    } else if (now >= mark.denies_at && mark.denied_at == UINT64_MAX) {
+      mark.denies_at = now + kUntilDenied;
+      deny(queue, mark.position);
+    }
   }
-  const auto settle = table_.if_alive([this, known = table_.log->index().end()] {
-    const KeyedIndex::Entries& entries = table_.log->index().entries();
+  const auto settle = table_.if_alive([this, now, known = table_.log->index().end()] {
     std::erase_if(doubtful_, [&](const auto& each) {
       const auto& [marked, mark] = each;
       const CatalogQueue* queue = queue_of(marked.first);
       if (!queue || queue->stored_id != marked.second) return mark.position < known;
-      return is_denied(marked, mark.position) ? entries.at(key_of(kKeeps, marked)).position < known
-                                              : !entries.contains(key_of(kRetires, marked));
+      return mark.denied_at < now && std::chrono::milliseconds(now - mark.denied_at) > kUntilLapsed;
     });
   });
   submit(table_.shard, PermittedCommand::catching_up(),
@@ -143,10 +149,17 @@ void ShareCounts::make_room(const Shares& joined, std::function<void()> then) {
   for (const SharedSubscription& share : joined) await_room(share.filter, countdown.add());
 }
 
-void ShareCounts::await_room(const std::string& filter, std::function<void()> then) {
+// Tries until the subscription has neither a retired queue nor a doubtful mark. The log is read
+// first, because other nodes may have denied the mark.
+void ShareCounts::await_room(const std::string& filter, const std::function<void()>& then) {
   constexpr std::uint64_t kLookAgain = 100;  // Milliseconds.
-  if (entries_of_filter(doubtful_, filter).empty()) return delete_retired(filter, then);
-  table_.after(kLookAgain, [this, filter, then = std::move(then)] { await_room(filter, then); });
+  const auto again = [this, filter, then] { await_room(filter, then); };
+  if (entries_of_filter(retired_, filter).empty())
+    return entries_of_filter(doubtful_, filter).empty() ? then() : table_.after(kLookAgain, again);
+  const FoundAt read_at = table_.shard.is_in_cluster() ? FoundAt(table_.shard.now()) : std::nullopt;
+  table_.log->catch_up([this, filter, read_at, again](bool is_current) {
+    is_current ? delete_retired(filter, read_at, again) : table_.after(kAfterFailure, again);
+  });
 }
 
 void ShareCounts::clean_up_overdue() {
@@ -161,11 +174,11 @@ void ShareCounts::clean_up_overdue() {
   // Only the topology can tell a deleted queue from one that this node has yet to learn of.
   std::vector<std::string> overdue;
   for (auto& [retired, mark] : retired_) {
-    if (now < mark.due) continue;
-    mark.due = UINT64_MAX;
+    if (now < mark.deletes_at) continue;
+    mark.deletes_at = UINT64_MAX;
     overdue.push_back(retired.first);
   }
-  for (const std::string& filter : overdue) delete_retired(filter, [] {});
+  for (const std::string& filter : overdue) await_room(filter, [] {});
 }
 
 // A client of another protocol may still consume from the queue.
@@ -174,7 +187,7 @@ void ShareCounts::retire(const std::string& filter, const std::function<void()>&
   if (!queue || !queue->id.valid()) return then();
   const auto mark = [this, filter, id = queue->stored_id, then] {
     table_.log->write({key_of(kRetires, {filter, id})},
-                      [this, filter, then] { delete_retired(filter, then); });
+                      [this, filter, then] { await_room(filter, then); });
   };
   ask_if_unused(table_.shard, queue->id,
                 [mark = table_.if_alive(mark), then = table_.if_alive(then)](bool is_unused) {
@@ -182,29 +195,30 @@ void ShareCounts::retire(const std::string& filter, const std::function<void()>&
                 });
 }
 
-// Tries until the subscription has no retired queue. REQUIRES: the log has just been read.
-void ShareCounts::delete_retired(const std::string& filter, const std::function<void()>& then) {
+// Makes one attempt with the subscription's first retired queue.
+void ShareCounts::delete_retired(const std::string& filter, FoundAt read_at,
+                                 const std::function<void()>& then) {
   const auto queues = entries_of_filter(retired_, filter);
   if (queues.empty()) return then();
-  const Marked retired = queues.front().first;
+  const auto [retired, mark] = queues.front();
+  if (is_denied(retired, mark.position)) {
+    retired_.erase(retired);
+    doubt(retired, mark.position);
+    return then();
+  }
   const auto deleted = table_.if_alive([this, retired, then] {
     retired_.erase(retired);
-    delete_retired(retired.first, then);
+    then();
   });
-  if (is_denied(retired, queues.front().second.position)) return deleted();
-  const auto failed = table_.if_alive([this, filter, then] { delete_later(filter, then); });
-  delete_queue_by_id(table_.shard, {table_.vhost, shared_queue_name(filter), retired.second},
+  // In a slow cluster, each attempt may lapse.
+  const auto failed = table_.if_alive([this, retired, mark, then] {
+    if (counts_.contains(retired.first) && table_.shard.uptime() >= mark.denies_at)
+      deny(retired, mark.position);
+    table_.after(kAfterFailure, then);
+  });
+  delete_queue_by_id(table_.shard,
+                     {table_.vhost, shared_queue_name(filter), retired.second, {}, {}, read_at},
                      [deleted, failed](bool is_gone) { is_gone ? deleted() : failed(); });
-}
-
-// The other nodes may have denied the mark while this one had no majority.
-void ShareCounts::delete_later(const std::string& filter, const std::function<void()>& then) {
-  constexpr std::uint64_t kAfterFailure = 1000;  // Milliseconds.
-  table_.after(kAfterFailure, [this, filter, then] {
-    table_.log->catch_up([this, filter, then](bool is_current) {
-      is_current ? delete_retired(filter, then) : delete_later(filter, then);
-    });
-  });
 }
 
 }  // namespace coney

@@ -11,7 +11,8 @@
 // *doubtful*, and no session joins through this node until one of these settles it:
 // - The queue is gone, or a new mark retires it.
 // - A node that has counted at the mark writes a *denial*, which says that the queue stays.
-// - No such node acts in time, so this node writes the denial. That also ends a retirement.
+// - No such node acts in time, so this node writes the denial. That also ends a retirement, so a
+//   denial counts only once a deletion that began before it has lapsed.
 
 #include <cstdint>
 #include <functional>
@@ -21,6 +22,7 @@
 #include <utility>
 #include <vector>
 
+#include "broker/base/lapse.h"
 #include "broker/protocols/mqtt/state/session_record.h"
 #include "broker/queue/core/message_lane.h"
 #include "persistence/stored_ids.h"
@@ -60,17 +62,20 @@ class ShareCounts {
   using Marked = std::pair<std::string, StoredQueueId>;  // A filter and one of its queues.
   struct Mark {
     QueuePosition position = 0;
-    std::uint64_t due = 0;  // The uptime at which this node deletes the queue, or denies the mark.
+    // The uptimes at which this node deletes a retired queue, at which it denies the mark for a
+    // session that waits, and at which it has first seen a denial.
+    std::uint64_t deletes_at = 0, denies_at = 0, denied_at = UINT64_MAX;
   };
 
   const CatalogQueue* queue_of(const std::string& filter) const;
   void deny(const Marked& queue, QueuePosition mark);
   bool is_denied(const Marked& queue, QueuePosition mark) const;
+  void doubt(const Marked& queue, QueuePosition mark);
   void settle_doubts();
-  void await_room(const std::string& filter, std::function<void()> then);
+  void await_room(const std::string& filter, const std::function<void()>& then);
   void retire(const std::string& filter, const std::function<void()>& then);
-  void delete_retired(const std::string& filter, const std::function<void()>& then);
-  void delete_later(const std::string& filter, const std::function<void()>& then);
+  void delete_retired(const std::string& filter, FoundAt read_at,
+                      const std::function<void()>& then);
 
   SessionTable& table_;
   std::map<std::string, std::size_t> counts_;

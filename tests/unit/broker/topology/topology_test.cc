@@ -183,6 +183,17 @@ TEST(Topology, UnbindingTheLastBindingRemovesAnAutoDeleteExchange) {
   EXPECT_FALSE(broker.exchange("x"));
 }
 
+TEST(Topology, DeletionThatRestsOnAnOldFindingLapses) {
+  Running broker;
+  broker.succeed(queue("q"));
+  const auto now = std::chrono::steady_clock::now();
+  EXPECT_TRUE(broker.run(DeleteQueue{.vhost = "/", .name = "q", .found_at = now - 2 * kUntilLapsed})
+                  .skipped);
+  EXPECT_TRUE(broker.queue("q"));
+  broker.succeed(DeleteQueue{.vhost = "/", .name = "q", .found_at = now + std::chrono::hours(1)});
+  EXPECT_FALSE(broker.queue("q"));
+}
+
 TEST(Topology, DeletedQueueIsRetiredAndItsIdNeverComesBack) {
   Running broker(nullptr, 1);
   broker.succeed(queue("q"));
