@@ -121,6 +121,22 @@ def cancel_in_election():
             expect(refusal(lambda: leaves.queue_declare("mirrored.last", passive=True))[0], 404)
 
 
+@check("a cancel that has timed out without a majority deletes no auto-delete queue that is declared afterwards")
+def cancel_without_majority():
+    name = "mirrored.timeout"
+    declare_mirrored(name)
+    with channel_at(0) as channel:
+        channel.confirm_delivery()
+        tag = channel.basic_consume(name, lambda *_: None)
+        with paused(1), paused(2):
+            channel.basic_cancel(tag)
+        await_view(EVERY_NODE)
+        channel.queue_declare(name, **AUTO_DELETE)
+        channel.basic_publish("", name, b"kept", PERSISTENT, mandatory=True)
+        time.sleep(12)  # A queue whose consumers have vanished goes after ten seconds.
+        expect(channel.basic_get(name)[2], b"kept")
+
+
 def expiry_paused_within_turn():
     @contextlib.contextmanager
     def fault():

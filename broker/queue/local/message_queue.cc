@@ -346,7 +346,7 @@ void MessageQueue::retry_dead_letters() {
 
 void MessageQueue::compact() {
   // Whoever was to have the queue deleted may have failed, or have died before that.
-  if (is_being_deleted_) replication_ ? await_deletion() : repeat_deletion();
+  if (is_being_deleted_) replication_ ? on_time() : repeat_deletion();
   core_.lanes().compact();
   for (auto& lane : lanes_.storages()) lane.storage->compact();
   cache_.offer_rest();

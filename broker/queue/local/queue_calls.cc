@@ -187,6 +187,9 @@ QueueAnswer QueueCalls::answer(const DeleteCall& call) {
   } else {
     answer.delete_now = true;
     if (call.if_unused) refuses_consumers_until_ = queue_.host().uptime() + DeleteCall::kClosedFor;
+    // The call may stand for the last consumer's cancel, whose client may have stopped waiting.
+    if (call.if_unused && queue_.replication() && queue_.record().auto_delete)
+      queue_.begin_deletion();
   }
   return answer;
 }

@@ -8,6 +8,8 @@
 namespace coney {
 namespace {
 
+constexpr DeleteCall kIfUnused{.if_unused = true};
+
 Payload encode_cancel(ProxyConsumer number, Outstanding held) {
   return encode_call(QueueCall(CancelCall{{.number = number}, held}));
 }
@@ -96,27 +98,17 @@ void ProxyCalls::answered(Sequence number, const Payload& payload) {
   if (effects.subscribes != 0) consumers_.subscribed(effects.subscribes, answer);
   if (effects.cancels != 0) consumers_.remove(effects.cancels);
   if (effects.deletes) answer.delete_now = true;
-  if (needs_follow_up(effects, answer)) {
-    const QueueCall again = DeleteCall{.if_unused = true};
-    return await_answer(again, session_.call(encode_call(again)),
+  // The last consumer of an auto-delete queue has left, but no leader that serves has decided yet.
+  if (effects.cancels != 0 && effects.asked_at && answer.status == QueueStatus::kOk &&
+      answer.consumers == 0 && !answer.delete_now) {
+    return await_answer(kIfUnused, session_.call(encode_call(QueueCall(kIfUnused))),
                         std::get<QueueCaller>(std::move(call->requester)),
-                        {.follow_ups = static_cast<std::uint8_t>(effects.follow_ups + 1)});
+                        {.follows_cancel = true});
   }
-  if (effects.follow_ups != 0) answer.status = QueueStatus::kOk;
+  if (effects.follows_cancel) answer.status = QueueStatus::kOk;
   answer.found_at = effects.asked_at;
   proxy_.host().answer(std::get<QueueCaller>(std::move(call->requester)), proxy_.id(),
                        std::move(answer));
-}
-
-// The last consumer of an auto-delete queue has left, but no leader that serves has decided yet, or
-// its answer has taken so long that the deletion would lapse.
-bool ProxyCalls::needs_follow_up(const Effects& effects, const QueueAnswer& answer) const {
-  constexpr std::uint8_t kMostFollowUps = 3;
-  if (!effects.asked_at || (effects.cancels == 0 && effects.follow_ups == 0) ||
-      effects.follow_ups == kMostFollowUps || answer.status != QueueStatus::kOk)
-    return false;
-  return answer.delete_now ? proxy_.host().now() > *effects.asked_at + kUntilLapsed / 2
-                           : answer.consumers == 0;
 }
 
 void ProxyCalls::flushed(Sequence number, bool is_whole) {
@@ -147,8 +139,10 @@ bool ProxyCalls::give_up(Sequence number, const Effects& effects) {
   proxy_.request_end_turn();
   if (effects.cancels != 0) {
     consumers_.remove(effects.cancels);  // The session keeps the call, so that a leader hears it.
+    if (effects.asked_at) session_.call(encode_call(QueueCall(kIfUnused)));
     return false;
   }
+  if (effects.follows_cancel) return false;  // The session keeps this call, too.
   session_.forget_call(number);
   // The next leader may know the consumer all the same.
   if (const auto key = consumers_.key_of(effects.subscribes)) {

@@ -36,7 +36,7 @@ class ProxyCalls {
     bool deletes = false;
     bool keeps = false;  // The message in the answer is to be settled.
     FoundAt asked_at{};  // Is set if the answer may say that an auto-delete queue is unused.
-    std::uint8_t follow_ups = 0;  // The call follows a cancel, and its answer stands for that one.
+    bool follows_cancel = false;  // The call's answer stands for that of the cancel.
   };
   using Call = PendingCalls<Effects>::Call;
 
@@ -44,7 +44,6 @@ class ProxyCalls {
   void add(Sequence number, Requester requester, std::optional<std::uint64_t> patience,
            const Effects& effects);
   void await_answer(const QueueCall& call, Sequence number, QueueCaller caller, Effects effects);
-  bool needs_follow_up(const Effects& effects, const QueueAnswer& answer) const;
   void wake_for_deadline();
   bool give_up(Sequence number, const Effects& effects);
 
