@@ -16,5 +16,6 @@ def across_nodes(kind, about):
                 owner = stack.enter_context(kind(cluster.nodes[0]))
                 vhost = owner.add_vhost().vhost
                 stack.callback(owner.http, "DELETE", "vhosts", vhost)  # Its clean-ups would reach a later breakpoint.
+                stack.callback(await_view, EVERY_NODE)  # A node that was just paused has no majority yet.
                 function(*(stack.enter_context(kind(node, vhost)) for node in cluster.nodes))
     return register
