@@ -64,7 +64,7 @@ TEST_F(ReplicaTimers, AnExpiredQueueAsksForItsDeletionUntilItIsGone) {
   expire_after(1000);
   wait(1500);
   const int asked = deletions();
-  node(1).queue->compact();
+  wait(1500);
   EXPECT_GT(deletions(), asked);
 }
 
