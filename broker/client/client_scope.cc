@@ -162,16 +162,15 @@ void ClientScope::command(PermittedCommand command, std::function<void(bool exis
                           });
 }
 
-void ClientScope::delete_unused_queue(QueueId queue, const std::string& name, FoundAt found_at,
+void ClientScope::delete_unused_queue(QueueId queue, const std::string& name,
                                       std::function<void()> then) {
   const StoredQueueId id = catalog().stored_id(vhost_name(), name, queue);
-  requests().ask_topology(PermittedCommand::end_of_life(
-                              {vhost_name(), name, id, deletion_reason::kAutoDelete, {}, found_at}),
-                          nullptr, [this, queue, then = std::move(then)](TopologyAnswer& answer) {
-                            if (answer.error || answer.skipped)
-                              shard().routes().tell(queue, DeleteCall{.if_unused = true});
-                            then();
-                          });
+  requests().ask_topology(
+      PermittedCommand::end_of_life({vhost_name(), name, id, deletion_reason::kAutoDelete}),
+      nullptr, [this, queue, then = std::move(then)](TopologyAnswer& answer) {
+        if (answer.error) shard().routes().tell(queue, DeleteCall{});
+        then();
+      });
 }
 
 }  // namespace coney

@@ -241,7 +241,7 @@ void Consumers::cancel(std::string_view tag, const std::function<void()>& then, 
                name = consumer->queue_name](QueueAnswer& result) {
                 remove(number);
                 if (!result.delete_now) return then();
-                client_.delete_unused_queue(queue, name, result.found_at, then);
+                client_.delete_unused_queue(queue, name, then);
               });
 }
 
@@ -328,7 +328,7 @@ std::function<void()> Consumers::cancel_all(std::function<void()> then) {
         consumer.queue, call,
         [this, done, queue = consumer.queue, name = consumer.queue_name](QueueAnswer& answer) {
           if (!answer.delete_now) return done();
-          client_.delete_unused_queue(queue, name, answer.found_at, done);
+          client_.delete_unused_queue(queue, name, done);
         });
   });
   return done;

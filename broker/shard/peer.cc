@@ -616,7 +616,7 @@ void Peer::discard(QueueId queue, const QueueAnswer& answer) {
   if (answer.delivery) {
     shard_.routes().settle({queue, answer.delivery->position, 1, Settlement::kReturnUnseen});
   }
-  if (answer.delete_now) shard_.delete_queue(queue, {}, answer.found_at);
+  if (answer.delete_now) shard_.delete_queue(queue, {});
 }
 
 // ---- the start and the loss of a link ----

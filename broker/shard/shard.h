@@ -136,7 +136,7 @@ class Shard final : public QueueHost {
   void queue_changed(QueueId queue) override;
   void queue_serves(QueueId queue) override;
   void tell_of_changes(QueueId queue) override;
-  void delete_queue(QueueId id, std::string_view reason, FoundAt found_at) override;
+  void delete_queue(QueueId id, std::string_view reason) override;
   std::shared_ptr<VhostMeter> meter_of(const std::string& vhost) override;
 
  private:

@@ -68,7 +68,7 @@ void Shard::answer(QueueCaller caller, QueueId queue, QueueAnswer answer) {
   } else if (caller.then) {
     caller.then(std::move(answer));
   } else if (answer.delete_now) {
-    delete_queue(queue, {}, answer.found_at);
+    delete_queue(queue, {});
   }
 }
 
@@ -106,14 +106,14 @@ void Shard::queue_changed(QueueId queue) {
 }
 
 // Asks the topology to delete a queue, because of an answer that nobody waits for (any more).
-void Shard::delete_queue(QueueId id, std::string_view reason, FoundAt found_at) {
+void Shard::delete_queue(QueueId id, std::string_view reason) {
   Queue* queue = queues_->find(id);
   if (!queue) return;
   const QueueRecord& record = queue->record();
   const StoredQueueId stored = catalog().stored_id(record.vhost, record.name, id);
   if (reason.empty())
     reason = record.auto_delete ? deletion_reason::kAutoDelete : deletion_reason::kUnfinished;
-  topology().submit({}, DeleteQueue{record.vhost, record.name, stored, reason, {}, found_at});
+  topology().submit({}, DeleteQueue{record.vhost, record.name, stored, reason});
 }
 
 void Shard::confirm(const ConfirmMail& confirm) {

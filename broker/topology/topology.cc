@@ -25,9 +25,9 @@ constexpr std::chrono::seconds kTryAgain{1};
 constexpr std::chrono::seconds kReconcileAgain{5};
 constexpr std::chrono::seconds kLongestInLine{15};
 
-FoundAt finding_of(const TopologyCommand& command) {
+bool has_missed_deadline(const TopologyCommand& command) {
   const auto* deletion = std::get_if<DeleteQueue>(&command);
-  return deletion ? deletion->found_at : std::nullopt;
+  return deletion && deletion->deadline && ChangeLog::Clock::now() > *deletion->deadline;
 }
 
 }  // namespace
@@ -557,7 +557,6 @@ void Topology::Thread::end_batch(std::optional<ProtocolError> failed) {
 // majority again.
 void Topology::Thread::postpone(const Submitted& one) {
   if (node_.name.empty() || one.then || one.reply_to.valid()) return;
-  if (finding_of(one.command)) return;  // The queue looks at its use again.
   // A queue that is due asks for its deletion again and again.
   const auto* deletion = std::get_if<DeleteQueue>(&one.command);
   const auto is_same = [deletion](const Submitted& other) {
@@ -581,9 +580,7 @@ ProtocolError Topology::Thread::about(const TopologyCommand& command, ProtocolEr
 TopologyAnswer Topology::Thread::execute_one(const Submitted& one) {
   if (one.chain && one.chain->failed) return {.skipped = true};
   if (one.valid_until && log_->position() > *one.valid_until) return {.skipped = true};
-  if (const FoundAt found_at = finding_of(one.command);
-      found_at && ChangeLog::Clock::now() > *found_at + kUntilLapsed)
-    return {.skipped = true};
+  if (has_missed_deadline(one.command)) return {.skipped = true};
   state_.act_for(one.actor);
   TopologyAnswer answer = execute(state_, one.command);
   if (one.is_placed && !one.valid_until && remote_.has_created()) answer.existed = false;

@@ -20,7 +20,6 @@
 
 #include "broker/base/deletion_reasons.h"
 #include "broker/base/ids.h"
-#include "broker/base/lapse.h"
 #include "broker/config/config.h"
 #include "broker/model/trace/audit_event.h"
 #include "broker/model/trace/broker_event.h"
@@ -51,9 +50,10 @@ struct DeleteQueue {
   std::string vhost, name;
   StoredQueueId id{};         // ignored when the name has another id; 0: whatever has it
   std::string_view reason{};  // One of deletion_reason; empty if a user asks for the deletion.
-  std::optional<std::uint64_t>
-      messages{};      // Is set if the queue has agreed to that user's request.
-  FoundAt found_at{};  // The answer to a deletion that has lapsed is `skipped`.
+  // Is set if the queue has agreed to that user's request.
+  std::optional<std::uint64_t> messages{};
+  // After this time, the node proposes the deletion on no newer state, and answers `skipped`.
+  std::optional<ChangeLog::Time> deadline{};
 };
 struct DeleteExclusiveQueues {
   ConnectionId owner;
@@ -134,7 +134,7 @@ struct TopologyAnswer {
   std::optional<Refusal> refused{};  // administration commands
   // Declare and bind: it was there already, as it was to be declared. Put: it has replaced another.
   bool existed = false;
-  bool skipped = false;  // not executed, see CommandChain and FoundAt
+  bool skipped = false;  // not executed, see CommandChain and DeleteQueue::deadline
   // An import: what of it was left out, and what it has brought that does nothing here.
   std::vector<std::string> warnings{};
 };

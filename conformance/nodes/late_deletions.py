@@ -19,6 +19,7 @@ from conformance.nodes.scene import (
     halted,
     paused,
     refusal,
+    routes_cut,
     run,
 )
 from conformance.waiting import PATIENCE, until
@@ -86,6 +87,20 @@ def expiry_in_partition():
             yield
 
     expect_survival("cut", EXPIRING, fault())
+
+
+@check("a queue that expires during a short partition stays for a consumer of the next leader")
+def expiry_in_short_partition():
+    declare_expiring("short")
+    with channel_at(2) as channel:
+        channel.confirm_delivery()
+        time.sleep(EXPIRY - 0.8)  # The queue expires before the leader's lease ends.
+        with routes_cut(1):  # They are healed before the links end, with what these still hold.
+            channel.basic_consume("short", lambda *_: None)
+            channel.basic_publish("", "short", b"kept", PERSISTENT, mandatory=True)
+        time.sleep(3)  # Nothing shows that no deletion is on its way.
+        expect(channel.queue_declare("short", passive=True).method.consumer_count, 1)
+    await_end("short")
 
 
 @check("a cut-off leader whose last consumer leaves does not delete an auto-delete queue on its return")

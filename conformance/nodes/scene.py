@@ -100,20 +100,27 @@ def halted(number):
 
 
 @contextlib.contextmanager
-def cut_off(number, at_once=lambda: None):
-    """From both others; its clients do not notice. The body runs once both sides have given each other up."""
-    await_view(EVERY_NODE)
+def routes_cut(number):
+    """Between this node and both others; its clients do not notice."""
     ways = [pair for other in range(SIZE) if other != number for pair in ((number, other), (other, number))]
     for way in ways:
         cluster.network.cut(*way)
     try:
-        at_once()
-        await_view(EVERY_NODE - {number})
-        await_view({number})
         yield
     finally:
         for way in ways:
             cluster.network.heal(*way)
+
+
+@contextlib.contextmanager
+def cut_off(number, at_once=lambda: None):
+    """The body runs once both sides of routes_cut() have given each other up."""
+    await_view(EVERY_NODE)
+    with routes_cut(number):
+        at_once()
+        await_view(EVERY_NODE - {number})
+        await_view({number})
+        yield
 
 
 def run(run_all):

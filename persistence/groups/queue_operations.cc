@@ -18,6 +18,7 @@ enum class OperationKind : std::uint8_t {
   kAccept,
   kTrack,
   kTrackTurn,  // It has a kind of its own, so that version 0.4.0 skips it.
+  kClose,
 };
 
 constexpr std::size_t kLargeEntry = 4096;
@@ -141,6 +142,10 @@ void append(std::string& to, const TrackOperation& track) {
          numbers, track.name);
 }
 
+void append(std::string& to, const CloseOperation& /*close*/) {
+  append(to, OperationKind::kClose, Numbers());
+}
+
 void read_origin(encoding::Cursor& from, PublishOrigin& origin) {
   origin.proxy.node = static_cast<NodeNumber>(from.varint());
   origin.proxy.incarnation = from.varint();
@@ -256,6 +261,9 @@ bool read(OperationKind kind, encoding::Cursor& from, QueueOperation& into) {
       return true;
     case OperationKind::kTrackTurn:
       into.emplace<TrackOperation>(read_track(from)).kind = Tracked::kTurn;
+      return true;
+    case OperationKind::kClose:
+      into = CloseOperation{};
       return true;
   }
   return false;

@@ -40,7 +40,7 @@ void GroupMerge::take(StoredQueueId id, GroupRecord record) {
   encoding::Cursor bytes(*state->snapshot.state);
   group.sessions = PublishSessions::read(bytes);
   group.horizon = {};
-  group.has_retention_records = false;
+  group.has_retention_records = group.is_closed = false;
   queues_.forget_tracking(id);
   apply(id, group, bytes.bytes(bytes.left()));
 }
@@ -79,12 +79,12 @@ std::unordered_map<StoredQueueId, GroupStart> GroupMerge::finish() {
     start.has_retention_records = group.has_retention_records;
     std::string state;
     group.sessions.append_to(state);
+    OperationWriter operations;
     // The horizon of an earlier term says nothing about what a later leader has delivered.
-    if (group.horizon.term != 0 && group.horizon.term == start.snapshot.term) {
-      OperationWriter horizon;
-      horizon.add(group.horizon);
-      state += *horizon.take();
-    }
+    if (group.horizon.term != 0 && group.horizon.term == start.snapshot.term)
+      operations.add(group.horizon);
+    if (group.is_closed) operations.add(CloseOperation{});
+    state += *operations.take();
     start.snapshot.state = std::make_shared<const std::string>(std::move(state));
     starts.emplace(id, std::move(start));
   }

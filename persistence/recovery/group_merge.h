@@ -38,6 +38,7 @@ class GroupMerge {
     HorizonOperation horizon;            // The last one.
     bool has_retention_records = false;  // since the last snapshot began
     bool is_copying = false;             // Copied operations have followed the last promise.
+    bool is_closed = false;
   };
 
   void end(StoredQueueId queue);
@@ -53,6 +54,7 @@ class GroupMerge {
   void apply(StoredQueueId id, const AnnotateOperation& annotate);
   void apply(StoredQueueId, const AcceptOperation&) {}
   void apply(StoredQueueId id, const TrackOperation& track) { queues_.track(id, track); }
+  void apply(StoredQueueId id, const CloseOperation&) { groups_[id].is_closed = true; }
 
   LogVisitor& queues_;
   std::unordered_map<StoredQueueId, Group> groups_;

@@ -9,7 +9,6 @@
 #include <optional>
 #include <variant>
 
-#include "broker/base/lapse.h"
 #include "broker/model/arguments/stream_reading.h"
 #include "broker/queue/core/queue_core.h"
 #include "broker/queue/interfaces/stream_call.h"
@@ -40,7 +39,8 @@ struct CancelCall {
 };
 struct PurgeCall {};
 // Checks the conditions; when they hold, the caller has the topology delete the queue. That may
-// fail, so the queue goes on working until it is retired.
+// fail, so the queue goes on working until it is retired. Only a replicated auto-delete queue ends
+// as soon as `if_unused` holds, because that call may stand for its last consumer's cancel.
 struct DeleteCall {
   // Milliseconds for which a queue that was found unused refuses new consumers.
   static constexpr std::uint64_t kClosedFor = 2000;
@@ -146,8 +146,6 @@ struct QueueAnswer {
   GroupStatus group{};                           // of StatusCall
   bool wants_more = false;                       // the same: QueueCore::wants_more()
   std::shared_ptr<const StreamAnswer> stream{};  // Is set if a StreamCall has kOk.
-  FoundAt
-      found_at{};  // Of delete_now, at the proxy of an auto-delete queue. It stays on this node.
 };
 
 // The queue has not carried out the call, or nobody knows: it has no leader, its node is down, or

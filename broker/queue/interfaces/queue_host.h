@@ -11,7 +11,6 @@
 
 #include "broker/base/deletion_reasons.h"
 #include "broker/base/ids.h"
-#include "broker/base/lapse.h"
 #include "broker/config/config.h"
 #include "broker/model/stats/shard_counters.h"
 #include "broker/queue/interfaces/queue_call.h"
@@ -114,7 +113,7 @@ class QueueHost {
   virtual void tell_of_changes(QueueId queue) = 0;
   // Asks the topology to delete the queue.
   // `reason` is one of deletion_reason, or empty if the deletion was decided earlier.
-  virtual void delete_queue(QueueId queue, std::string_view reason, FoundAt found_at) = 0;
+  virtual void delete_queue(QueueId queue, std::string_view reason) = 0;
 
  protected:
   const ShardId id_;

@@ -11,7 +11,7 @@
 
 namespace coney {
 
-constexpr std::uint64_t kBetweenTries = 20, kBetweenDeletions = 1000;  // Milliseconds.
+constexpr std::uint64_t kBetweenTries = 20;  // Milliseconds.
 
 MessageQueue::MessageQueue(QueueHost& host, QueueJournal& journal, QueueId id,
                            std::shared_ptr<const QueueRecord> record, QueueSettingsPtr settings,
@@ -179,8 +179,7 @@ void MessageQueue::on_time() {
   }
   if (host_.wall_time() >= wakes_at_) wakes_at_ = UINT64_MAX;
   if (uptime >= wakes_at_uptime_) wakes_at_uptime_ = UINT64_MAX;
-  if (is_being_deleted_ && replication_ && uptime >= last_used_ + kBetweenDeletions)
-    repeat_deletion();
+  if (uptime >= asks_for_deletion_at_) ask_for_deletion();
   if (is_being_deleted_ || !serves()) return;
   set_time();
   core_.set_steady_time(uptime);
@@ -194,46 +193,20 @@ void MessageQueue::on_time() {
   if (had_deferred || core_.defers_deaths() || has_unsent_letters()) used();
   calls_.serve();
   if (relay_) relay_->pass_on_due();
-  if (is_unused() && uptime >= last_used_ + expiry()) {
-    begin_deletion();
-    return host_.delete_queue(id_, deletion_reason::kExpired, found_now());
-  }
-  changed();
+  if (!has_expired()) return changed();
+  delete_itself();
 }
 
 void MessageQueue::used() {
   if (core_.settings().expires) last_used_ = host_.uptime();
 }
 
-void MessageQueue::begin_deletion() {
-  assert(!is_being_deleted_);
-  is_being_deleted_ = true;
-  await_deletion();
-}
-
-// The deletion of a replicated queue may lapse.
-void MessageQueue::await_deletion() {
-  if (!replication_) return;
-  last_used_ = host_.uptime();
-  host_.wake_queue_at_uptime(id_, last_used_ + kBetweenDeletions);
-}
-
-// A leader without its lease may have a successor, under which the queue is in use again.
-void MessageQueue::repeat_deletion() {
-  await_deletion();
-  if (replication_ && !core_.leads()) return request_end_turn();
-  std::string_view reason;
-  if (core_.settings().expires && !record_->auto_delete) reason = deletion_reason::kExpired;
-  if (core_.settings().is_of_exchange()) reason = deletion_reason::kUnneeded;
-  host_.delete_queue(id_, reason, found_now());
-}
-
-FoundAt MessageQueue::found_now() const {
-  return replication_ ? FoundAt(host_.now()) : std::nullopt;
-}
-
 bool MessageQueue::is_unused() const {
   return core_.settings().expires && core_.consumers().count() == 0;
+}
+
+bool MessageQueue::has_expired() const {
+  return is_unused() && host_.uptime() >= last_used_ + expiry();
 }
 
 std::uint64_t MessageQueue::expiry() const {
@@ -346,7 +319,7 @@ void MessageQueue::retry_dead_letters() {
 
 void MessageQueue::compact() {
   // Whoever was to have the queue deleted may have failed, or have died before that.
-  if (is_being_deleted_) replication_ ? on_time() : repeat_deletion();
+  if (is_being_deleted_ && !replication_) ask_for_deletion();
   core_.lanes().compact();
   for (auto& lane : lanes_.storages()) lane.storage->compact();
   cache_.offer_rest();
@@ -379,14 +352,46 @@ void MessageQueue::delete_if_forgotten() {
       (exchange && exchange->has_queue_for(purpose)))
     last_used_ = host_.uptime();
   if (is_being_deleted_ || host_.uptime() <= last_used_ + kUntilForgotten) return;
+  delete_itself();
+}
+
+// ---- deletion ----
+
+void MessageQueue::begin_deletion() {
+  assert(!is_being_deleted_);
+  is_being_deleted_ = true;
+  if (replication_) replication_->close();
+}
+
+void MessageQueue::delete_itself() {
   begin_deletion();
-  host_.delete_queue(id_, deletion_reason::kUnneeded, found_now());
+  if (!replication_) ask_for_deletion();
+}
+
+// The last consumer's node deletes an auto-delete queue in that user's name, unless it has failed.
+void MessageQueue::close_committed() {
+  assert(is_being_deleted_ && replication_);
+  record_->auto_delete && !has_expired() ? ask_for_deletion_later() : ask_for_deletion();
+}
+
+void MessageQueue::ask_for_deletion() {
+  std::string_view reason;
+  if (has_expired()) reason = deletion_reason::kExpired;
+  if (core_.settings().is_of_exchange()) reason = deletion_reason::kUnneeded;
+  if (replication_) ask_for_deletion_later();
+  host_.delete_queue(id_, reason);
+}
+
+void MessageQueue::ask_for_deletion_later() {
+  constexpr std::uint64_t kBetweenRequests = 1000;  // Milliseconds.
+  asks_for_deletion_at_ = host_.uptime() + kBetweenRequests;
+  host_.wake_queue_at_uptime(id_, asks_for_deletion_at_);
 }
 
 // ---- replication ----
 
 bool MessageQueue::may_be_replicated() {
-  if (relay_ && core_.unacked_count() != 0) return false;
+  if (is_being_deleted_ || (relay_ && core_.unacked_count() != 0)) return false;
   const PendingLetters* letters = lanes_.pending_letters();
   if (letters && letters->count() != 0 && core_.settings().type != QueueType::kQuorum) return false;
   const auto is_open = [](const QueueLanes::LaneStorage& lane) {
@@ -437,7 +442,8 @@ void MessageQueue::stop_leading() {
   holds_.forget_unstored(core_);
   core_.pause(false);  // This replica would not hear that the next leader was told to resume.
   if (lanes_.find_dead_letters()) lanes_.dead_letters().start_over();
-  is_being_deleted_ = false;  // The next leader decides that for itself.
+  is_being_deleted_ = false;  // The next leader learns of the decision from the log, if at all.
+  asks_for_deletion_at_ = UINT64_MAX;
   calls_.drop_all();
   links_.reset();
   if (relay_) relay_->start_over();

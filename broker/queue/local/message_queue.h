@@ -125,10 +125,11 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
   bool ends_with_client() const { return record_->exclusive || record_->auto_delete; }
   // The first half of retire(), after which the queue only sends its dead letters.
   void dismiss_clients();
+  // The queue is unused, and refuses all further calls. A replicated queue may be deleted only once
+  // that decision is committed, because the next leader could otherwise have new clients.
   // REQUIRES: !is_being_deleted()
   void begin_deletion();
-  // Asks the topology again. REQUIRES: is_being_deleted(), and the lease was checked in this turn.
-  void repeat_deletion();
+  void close_committed();
 
  private:
   bool admit(const ConsumerOptions& consumer) override;
@@ -160,8 +161,10 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
   void arm_uptime_timer();
   bool is_unused() const;
   std::uint64_t expiry() const;
-  FoundAt found_now() const;
-  void await_deletion();
+  bool has_expired() const;
+  void delete_itself();
+  void ask_for_deletion();
+  void ask_for_deletion_later();
   void delete_if_forgotten();
   void let_go();
 
@@ -179,7 +182,8 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
   // Milliseconds of QueueHost::uptime().
   std::uint64_t wakes_about_ = 0;  // The same as wakes_at_, unless the clock is set back.
   std::uint64_t wakes_at_uptime_ = UINT64_MAX;
-  std::uint64_t last_used_ = 0;  // For its expiry, or of the last request for its deletion.
+  std::uint64_t last_used_ = 0;                      // for its expiry
+  std::uint64_t asks_for_deletion_at_ = UINT64_MAX;  // Is set once its close is committed.
   DeliveryHolds holds_;
   Lifetime lifetime_;
   WaitSampler sampler_;

@@ -22,8 +22,9 @@ std::optional<QueueAnswer> QueueCalls::take(NodeNumber proxy, const QueueCall& c
                                             QueueCaller&& caller) {
   queue_.host().check_thread();
   if (queue_.is_being_deleted() && !std::holds_alternative<CancelCall>(call)) {
-    if (std::holds_alternative<DeleteCall>(call)) queue_.repeat_deletion();
-    return QueueAnswer{.status = QueueStatus::kGone};
+    QueueAnswer gone{.status = QueueStatus::kGone};
+    if (is_closing() && defers_removal(caller, gone)) return std::nullopt;
+    return gone;
   }
   if (queue_.core().is_timed()) queue_.set_time();
   const std::optional<MessageCall> about_messages = message_call(call);
@@ -43,7 +44,8 @@ std::optional<QueueAnswer> QueueCalls::take(NodeNumber proxy, const QueueCall& c
   if (std::holds_alternative<LetGoCall>(call)) serve();
   const auto* removal = std::get_if<RemoveCall>(&call);
   const bool removes = about_messages ? is_removal(*about_messages, answered) : removal != nullptr;
-  if (removes && defers_removal(caller, answered, removal && removal->messages.empty()))
+  if ((removes || is_closing()) &&
+      defers_removal(caller, answered, removal && removal->messages.empty()))
     return std::nullopt;
   return answered;
 }
@@ -57,6 +59,11 @@ bool QueueCalls::is_removal(const MessageCall& call, const QueueAnswer& answer) 
   const auto* get = std::get_if<GetCall>(&call);
   return get ? queue_.replication() && get->no_ack && answer.delivery
              : std::holds_alternative<PurgeCall>(call);
+}
+
+// Nobody hears of the end of a replicated queue before that is committed.
+bool QueueCalls::is_closing() const {
+  return queue_.is_being_deleted() && queue_.replication();
 }
 
 // A removal is answered once it is committed, or on disk. Otherwise a restart or the next leader
@@ -114,7 +121,8 @@ void QueueCalls::serve() {
     waiting_.erase(waiting_.begin());
     QueueAnswer answered =
         std::visit([this](const auto& each) { return answer(each); }, waiting.call);
-    if (!is_removal(waiting.call, answered) || !defers_removal(waiting.caller, answered)) {
+    const bool removes = is_removal(waiting.call, answered) || is_closing();
+    if (!removes || !defers_removal(waiting.caller, answered)) {
       queue_.host().answer(std::move(waiting.caller), queue_.id(), std::move(answered));
     }
     queue_.changed();
@@ -187,7 +195,6 @@ QueueAnswer QueueCalls::answer(const DeleteCall& call) {
   } else {
     answer.delete_now = true;
     if (call.if_unused) refuses_consumers_until_ = queue_.host().uptime() + DeleteCall::kClosedFor;
-    // The call may stand for the last consumer's cancel, whose client may have stopped waiting.
     if (call.if_unused && queue_.replication() && queue_.record().auto_delete)
       queue_.begin_deletion();
   }

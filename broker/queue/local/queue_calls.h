@@ -52,6 +52,7 @@ class QueueCalls {
     std::uint64_t patient_until = UINT64_MAX;
   };
 
+  bool is_closing() const;
   QueueAnswer counts() const;
   QueueAnswer answer(const CountCall&);
   QueueAnswer answer(const GetCall& call);

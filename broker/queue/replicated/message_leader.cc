@@ -34,6 +34,7 @@ MessageLeader::Judgement MessageLeader::judge(const PublishRequest& publish) {
   assert(replica_.leads());
   queue_.count_publish();
   MessageRef message = publish.message;
+  if (queue_.relays() && queue_.is_being_deleted()) return {.refused = true};  // As MessageRelay.
   if (queue_.relays() || queue_.core().has_ttl(*message)) queue_.set_time();
   if (queue_.core().refuses(message->body().size()) ||
       (publish.facts.is_transferred && queue_.core().would_drop_for(message->body().size()))) {
@@ -266,9 +267,9 @@ void MessageLeader::call(const ProxyId& proxy, const CallRequest& request) {
     return queue_.request_end_turn();
   }
   QueueCall& call = std::get<QueueCall>(*decoded);
-  if (auto* wanted = std::get_if<SubscribeCall>(&call)) {
-    QueueAnswer answer{.status = QueueStatus::kGone};
-    if (!queue_.is_being_deleted()) subscribe(proxy, *wanted, answer);
+  if (auto* wanted = std::get_if<SubscribeCall>(&call); wanted && !queue_.is_being_deleted()) {
+    QueueAnswer answer;
+    subscribe(proxy, *wanted, answer);
     answer_proxy(proxy, request.number, false, answer);
     return queue_.resume(wanted->key);
   }

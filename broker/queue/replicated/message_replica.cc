@@ -92,6 +92,7 @@ void MessageReplica::lead() {
   // Only the first leader of a queue knows that no message has just been delivered.
   if (!queue_.lanes().storages().empty()) queue_.core().choice().start_without_credit();
   if (QueueAnnotations* annotations = queue_.find_annotations()) annotations->begin_to_decide();
+  if (is_closed_) queue_.begin_deletion();
 }
 
 void MessageReplica::serve(bool may) {
@@ -108,6 +109,7 @@ void MessageReplica::serve(bool may) {
 void MessageReplica::follow() {
   queue_.stop_leading();
   due_answers_.clear();
+  has_committed_close_ = false;
   horizon_.stop_leading();
   leader_.stop_leading();
   uncommitted_.clear();
@@ -137,6 +139,14 @@ void MessageReplica::answer_when_committed(QueueCaller caller, QueueAnswer answe
   queue_.host().end_turn_later(queue_.id());
 }
 
+// An older replica would skip the operation, and could serve clients of a queue that others take
+// for closed. In such a cluster, the commit shows only that this leader has no successor yet.
+void MessageReplica::close() {
+  replica_.all_know_close() ? replica_.log(CloseOperation{}) : replica_.log(AcceptOperation{});
+  replica_.when_committed([this] { has_news_ = has_committed_close_ = true; });
+  queue_.request_end_turn();
+}
+
 void MessageReplica::end_turn() {
   horizon_.plan();
   queue_.end_turn_begins();
@@ -162,6 +172,7 @@ void MessageReplica::tell_of_commits() {
   has_news_ = false;
   queue_.core().set_under_way(uncommitted_.count(), uncommitted_.bytes());
   queue_.changed();
+  if (std::exchange(has_committed_close_, false)) queue_.close_committed();
   send_answers();
   queue_.calls().serve();
 }
@@ -184,6 +195,7 @@ void MessageReplica::apply(const QueueOperation& operation) {
     if (replica_.leads()) return;
     return queue_.annotations().table().put(annotate->position, std::string(annotate->annotations));
   }
+  is_closed_ |= std::holds_alternative<CloseOperation>(operation);
   QueueLanes& lanes = queue_.lanes();
   if (const auto* settle = std::get_if<SettleOperation>(&operation)) {
     lanes.storage_of(level_of(settle->first)).left({place_of(settle->first), settle->count});
@@ -243,15 +255,18 @@ std::string MessageReplica::snapshot() const {
   for (const auto& lane : queue_.lanes().storages()) lane.storage->describe(operations);
   horizon_.describe(operations);
   if (QueueAnnotations* annotations = queue_.find_annotations()) annotations->describe(operations);
+  if (is_closed_) operations.add(CloseOperation{});
   return std::string(*operations.take());
 }
 
 // The messages were copied earlier. The last positions of a lane may have no messages.
 void MessageReplica::restore(std::string_view snapshot) {
   horizon_.reset();
+  is_closed_ = false;
   OperationReader reader(snapshot);
   while (const QueueOperation* operation = reader.next()) {
     if (const auto* horizon = std::get_if<HorizonOperation>(operation)) horizon_.apply(*horizon);
+    is_closed_ |= std::holds_alternative<CloseOperation>(*operation);
     const auto* state = std::get_if<StateOperation>(operation);
     if (!state) continue;
     MessageLane& lane = queue_.lanes().lane_of(level_of(state->next));

@@ -71,6 +71,7 @@ class MessageReplica final : public QueueReplication, public GroupedQueue {
   bool was_seen(QueuePosition position) const override { return horizon_.was_seen(position); }
   bool get_awaits_horizon() override { return horizon_.get_must_wait(); }
   void answer_when_committed(QueueCaller caller, QueueAnswer answer) override;
+  void close() override;
   GroupStatus status() const override { return replica_.status(); }
   bool hand_over(NodeNumber to) override { return replica_.hand_over(to); }
   void bootstrap() override { replica_.start(); }
@@ -103,6 +104,9 @@ class MessageReplica final : public QueueReplication, public GroupedQueue {
   Replica replica_;
   std::uint64_t placed_ = 0;  // The number of messages that were committed and appended.
   bool has_news_ = false;     // An entry was committed, and the waiting clients have not been told.
+  bool is_closed_ = false;    // The log has a committed CloseOperation.
+  bool has_committed_close_ =
+      false;  // That is this leader's close(), and the queue is not told yet.
   std::vector<DueAnswer> due_answers_;
 };
 

@@ -38,10 +38,7 @@ std::optional<QueueAnswer> ProxyCalls::call(const QueueCall& call, QueueCaller c
 }
 
 void ProxyCalls::await_answer(const QueueCall& call, Sequence number, QueueCaller caller,
-                              Effects effects) {
-  const auto* deletion = std::get_if<DeleteCall>(&call);
-  if (proxy_.record().auto_delete && (effects.cancels != 0 || (deletion && deletion->if_unused)))
-    effects.asked_at = proxy_.host().now();
+                              const Effects& effects) {
   const std::uint64_t rest =
       caller.rest_of(patience_at(proxy_, call, session_.leader()), proxy_.host().now());
   const auto patience = caller.is_nobody() ? std::nullopt : std::optional(rest);
@@ -99,16 +96,19 @@ void ProxyCalls::answered(Sequence number, const Payload& payload) {
   if (effects.cancels != 0) consumers_.remove(effects.cancels);
   if (effects.deletes) answer.delete_now = true;
   // The last consumer of an auto-delete queue has left, but no leader that serves has decided yet.
-  if (effects.cancels != 0 && effects.asked_at && answer.status == QueueStatus::kOk &&
-      answer.consumers == 0 && !answer.delete_now) {
+  if (may_end_queue(effects) && answer.status == QueueStatus::kOk && answer.consumers == 0 &&
+      !answer.delete_now) {
     return await_answer(kIfUnused, session_.call(encode_call(QueueCall(kIfUnused))),
                         std::get<QueueCaller>(std::move(call->requester)),
                         {.follows_cancel = true});
   }
   if (effects.follows_cancel) answer.status = QueueStatus::kOk;
-  answer.found_at = effects.asked_at;
   proxy_.host().answer(std::get<QueueCaller>(std::move(call->requester)), proxy_.id(),
                        std::move(answer));
+}
+
+bool ProxyCalls::may_end_queue(const Effects& effects) const {
+  return effects.cancels != 0 && proxy_.record().auto_delete;
 }
 
 void ProxyCalls::flushed(Sequence number, bool is_whole) {
@@ -139,7 +139,7 @@ bool ProxyCalls::give_up(Sequence number, const Effects& effects) {
   proxy_.request_end_turn();
   if (effects.cancels != 0) {
     consumers_.remove(effects.cancels);  // The session keeps the call, so that a leader hears it.
-    if (effects.asked_at) session_.call(encode_call(QueueCall(kIfUnused)));
+    if (may_end_queue(effects)) session_.call(encode_call(QueueCall(kIfUnused)));
     return false;
   }
   if (effects.follows_cancel) return false;  // The session keeps this call, too.

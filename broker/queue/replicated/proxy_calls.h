@@ -34,8 +34,7 @@ class ProxyCalls {
     ProxyConsumer subscribes = 0;
     ProxyConsumer cancels = 0;
     bool deletes = false;
-    bool keeps = false;  // The message in the answer is to be settled.
-    FoundAt asked_at{};  // Is set if the answer may say that an auto-delete queue is unused.
+    bool keeps = false;           // The message in the answer is to be settled.
     bool follows_cancel = false;  // The call's answer stands for that of the cancel.
   };
   using Call = PendingCalls<Effects>::Call;
@@ -43,7 +42,9 @@ class ProxyCalls {
   Payload encode(const QueueCall& call, const QueueCaller& caller, Effects& effects);
   void add(Sequence number, Requester requester, std::optional<std::uint64_t> patience,
            const Effects& effects);
-  void await_answer(const QueueCall& call, Sequence number, QueueCaller caller, Effects effects);
+  void await_answer(const QueueCall& call, Sequence number, QueueCaller caller,
+                    const Effects& effects);
+  bool may_end_queue(const Effects& effects) const;
   void wake_for_deadline();
   bool give_up(Sequence number, const Effects& effects);
 

@@ -488,8 +488,7 @@ void QueueProxy::delete_if_abandoned() {
   abandoned_at_ = UINT64_MAX;
   note_consumers();
   const auto then = [&host = host_, id = id_](const QueueAnswer& answer) {
-    if (answer.status == QueueStatus::kOk)
-      host.delete_queue(id, deletion_reason::kAutoDelete, answer.found_at);
+    if (answer.status == QueueStatus::kOk) host.delete_queue(id, deletion_reason::kAutoDelete);
   };
   call(DeleteCall{.if_unused = true}, {.then = then});
 }

@@ -142,6 +142,9 @@ class Replica final : public ProxiedGroup, public DiskTenant {
     return place_.links->versions().all_have(link_version::kWaitingDeadLetters);
   }
   bool all_know_epochs() const { return place_.links->versions().all_have(link_version::kEpochs); }
+  bool all_know_close() const {
+    return place_.links->versions().all_have(link_version::kClosedQueues);
+  }
   bool all_keep_annotations() const {
     return place_.links->versions().all_have(link_version::kAmqp10);
   }

@@ -56,7 +56,7 @@ amqp::Value expires_after(std::uint64_t seconds);
 void delete_session_queue(Shard& shard, const std::string& vhost, const std::string& name,
                           std::function<void()> then);
 // Deletes the queue with the command's id, even if this node has yet to learn of it. `then` gets
-// false if the deletion has failed or lapsed.
+// false if the deletion has failed or missed its deadline.
 void delete_queue_by_id(Shard& shard, DeleteQueue deletion, std::function<void(bool)> then);
 // `then` gets true if the queue has no consumer.
 void ask_if_unused(Shard& shard, QueueId queue, std::function<void(bool)> then);

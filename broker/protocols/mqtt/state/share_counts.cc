@@ -15,6 +15,9 @@ namespace {
 // All are milliseconds.
 constexpr std::uint64_t kUntilOverdue = 5000, kUntilDenied = 6000, kAfterFailure = 1000;
 
+// From reading the log to the deadline of a deletion.
+constexpr std::chrono::milliseconds kTimeToDelete{1000};
+
 // Marks and denials are tombstones, so they leave the log by themselves. The queue's id and the
 // filter follow. A denial's epoch is the position up to which the queue's marks do not count.
 constexpr std::string_view kRetires{"\0retires ", 9}, kKeeps{"\0keeps ", 7};
@@ -126,7 +129,8 @@ void ShareCounts::settle_doubts() {
       const auto& [marked, mark] = each;
       const CatalogQueue* queue = queue_of(marked.first);
       if (!queue || queue->stored_id != marked.second) return mark.position < known;
-      return mark.denied_at < now && std::chrono::milliseconds(now - mark.denied_at) > kUntilLapsed;
+      return mark.denied_at < now &&
+             std::chrono::milliseconds(now - mark.denied_at) > kTimeToDelete;
     });
   });
   submit(table_.shard, PermittedCommand::catching_up(),
@@ -156,9 +160,11 @@ void ShareCounts::await_room(const std::string& filter, const std::function<void
   const auto again = [this, filter, then] { await_room(filter, then); };
   if (entries_of_filter(retired_, filter).empty())
     return entries_of_filter(doubtful_, filter).empty() ? then() : table_.after(kLookAgain, again);
-  const FoundAt read_at = table_.shard.is_in_cluster() ? FoundAt(table_.shard.now()) : std::nullopt;
-  table_.log->catch_up([this, filter, read_at, again](bool is_current) {
-    is_current ? delete_retired(filter, read_at, again) : table_.after(kAfterFailure, again);
+  const auto deadline = table_.shard.is_in_cluster()
+                            ? std::optional(table_.shard.now() + kTimeToDelete)
+                            : std::nullopt;
+  table_.log->catch_up([this, filter, deadline, again](bool is_current) {
+    is_current ? delete_retired(filter, deadline, again) : table_.after(kAfterFailure, again);
   });
 }
 
@@ -196,7 +202,7 @@ void ShareCounts::retire(const std::string& filter, const std::function<void()>&
 }
 
 // Makes one attempt with the subscription's first retired queue.
-void ShareCounts::delete_retired(const std::string& filter, FoundAt read_at,
+void ShareCounts::delete_retired(const std::string& filter, std::optional<ChangeLog::Time> deadline,
                                  const std::function<void()>& then) {
   const auto queues = entries_of_filter(retired_, filter);
   if (queues.empty()) return then();
@@ -210,14 +216,14 @@ void ShareCounts::delete_retired(const std::string& filter, FoundAt read_at,
     retired_.erase(retired);
     then();
   });
-  // In a slow cluster, each attempt may lapse.
+  // In a slow cluster, each attempt may miss its deadline.
   const auto failed = table_.if_alive([this, retired, mark, then] {
     if (counts_.contains(retired.first) && table_.shard.uptime() >= mark.denies_at)
       deny(retired, mark.position);
     table_.after(kAfterFailure, then);
   });
   delete_queue_by_id(table_.shard,
-                     {table_.vhost, shared_queue_name(filter), retired.second, {}, {}, read_at},
+                     {table_.vhost, shared_queue_name(filter), retired.second, {}, {}, deadline},
                      [deleted, failed](bool is_gone) { is_gone ? deleted() : failed(); });
 }
 

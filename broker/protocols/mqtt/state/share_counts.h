@@ -12,17 +12,18 @@
 // - The queue is gone, or a new mark retires it.
 // - A node that has counted at the mark writes a *denial*, which says that the queue stays.
 // - No such node acts in time, so this node writes the denial. That also ends a retirement, so a
-//   denial counts only once a deletion that began before it has lapsed.
+//   denial counts only after the deadline of any deletion that began before it.
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
-#include "broker/base/lapse.h"
 #include "broker/protocols/mqtt/state/session_record.h"
 #include "broker/queue/core/message_lane.h"
 #include "persistence/stored_ids.h"
@@ -74,7 +75,8 @@ class ShareCounts {
   void settle_doubts();
   void await_room(const std::string& filter, const std::function<void()>& then);
   void retire(const std::string& filter, const std::function<void()>& then);
-  void delete_retired(const std::string& filter, FoundAt read_at,
+  void delete_retired(const std::string& filter,
+                      std::optional<std::chrono::steady_clock::time_point> deadline,
                       const std::function<void()>& then);
 
   SessionTable& table_;

@@ -210,50 +210,48 @@ void subscribe_to_mirrored_queue(World& world, Dice& dice) {
   });
 }
 
-// Returns whether the queue has answered, which postpones its expiry.
-bool look_into(Node& node, const std::string& queue, Time may_be_gone_at) {
-  try {
-    Client(node).get(queue, true);
-    return true;
-  } catch (const Closed& closed) {
-    if (closed.code == 404 && now() < may_be_gone_at)
-      violate(2, "{} is deleted while it is in use: {}", queue, closed.text);
-    return false;
-  }
-}
-
-// A leader is cut off and finds its queue expired, while the next leader serves a client. An
-// earlier deletion is either known after that client's declaration, or has to lapse.
-void return_to_expiring_queue(World& world, Dice& dice) {
+// A leader finds its queue unused at about the time at which it is cut off. A client either is
+// refused by the next leader, or keeps the queue for as long as its subscription lasts.
+void return_to_unused_queue(World& world, Dice& dice) {
   constexpr auto kExpiry = 3000ms;
-  const std::string name = fresh_name(dice, "expiring");
+  const bool expires = dice.one_in(2);
+  const std::string name = fresh_name(dice, "unused");
   const std::string arguments = encoded({{"x-queue-type", amqp::Value::text("quorum")},
                                          {"x-expires", amqp::Value::int64(kExpiry.count())}});
   Node &home = world.any_node(dice), &node = other_node(world, dice, home);
-  const bool is_declared = world.attempt(home, [&](Client& client) {
-    client.call<amqp::QueueDeclareOk>(
-        amqp::QueueDeclare{.queue = name, .durable = true, .arguments = arguments});
+  if (!expires && !apply_policy(home, name, {{"ha-mode", amqp::Value::text("all")}})) return;
+  world.attempt(home, [&](Client& last) {
+    amqp::QueueDeclare declare{.queue = name, .durable = true, .auto_delete = !expires};
+    if (expires) declare.arguments = arguments;
+    last.call<amqp::QueueDeclareOk>(declare);
+    if (expires) {
+      world.temporary_queues[name] = [] { return true; };
+    } else {
+      last.call<amqp::BasicConsumeOk>(amqp::BasicConsume{.queue = name, .consumer_tag = "c"});
+    }
+    last.serve(now() + kExpiry - os::draw(dice, 0s, 1s));
+    world.attempt(node, [&](Client& next) {
+      const unsigned before = world.disturbances;
+      const bool is_alone = world.disturbed.holders() == 0;
+      const Disturbance disturbance(world);
+      note("cuts off {} as {} becomes unused", home.name(), name);
+      const auto cancel = [&] {
+        if (!expires) last.send(amqp::BasicCancel{.consumer_tag = "c", .no_wait = true});
+        last.serve(now() + os::draw(dice, 0ms, 3ms));
+      };
+      const bool cancels_first = dice.one_in(2);
+      if (cancels_first) cancel();
+      std::optional<Cuts> cuts(std::in_place);
+      cuts->isolate(world, home);
+      if (!cancels_first) cancel();
+      next.call<amqp::BasicConsumeOk>(amqp::BasicConsume{.queue = name});
+      next.serve(now() + pick(dice, {0ms, 0ms, 2000ms}));
+      cuts.reset();
+      next.serve(now() + 4s);
+      if (next.was_cancelled && is_alone && world.is_only_disturbance(before))
+        violate(2, "{} is deleted while it is in use", name);
+    });
   });
-  if (!is_declared) return;
-  world.temporary_queues[name] = [] { return true; };
-  sleep(kExpiry - os::draw(dice, 0s, 1s));
-  const Disturbance disturbance(world);
-  note("cuts off {} as {} expires", home.name(), name);
-  std::optional<Cuts> cuts(std::in_place);
-  cuts->isolate(world, home);
-  if (!look_into(node, name, {})) return;
-  sleep(1500ms);
-  const bool is_current = world.attempt(node, [&](Client& client) {
-    client.call<amqp::QueueDeclareOk>(
-        amqp::QueueDeclare{.queue = name + ".later", .exclusive = true});
-  });
-  cuts.reset();
-  Time may_be_gone_at{};
-  for (const Time end = now() + 6s; is_current && now() < end; sleep(500ms)) {
-    const Time asked_at = now();
-    if (!look_into(node, name, may_be_gone_at)) return;
-    may_be_gone_at = asked_at + kExpiry / 2;
-  }
 }
 
 // Whoever binds to a history exchange gets its last messages, wherever they were published.
@@ -315,8 +313,8 @@ constexpr Activity kSessions[] = {
     {"call by direct reply", 1, 0, call_by_direct_reply},
     {"subscribe to a mirrored queue", 2, Activity::kLingers | Activity::kNeedsCluster,
      subscribe_to_mirrored_queue},
-    {"return to an expiring queue", 2, Activity::kIsFault | Activity::kNeedsCluster,
-     return_to_expiring_queue},
+    {"return to an unused queue", 2, Activity::kIsFault | Activity::kNeedsCluster,
+     return_to_unused_queue},
     {"catch up on history", 1, 0, catch_up_on_history},
     {"watch events", 1, Activity::kLingers, watch_events},
 };

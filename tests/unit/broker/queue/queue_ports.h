@@ -42,7 +42,7 @@ class FakeHost final : public QueueHost {
   void queue_changed(QueueId) override {}
   void queue_serves(QueueId) override {}
   void tell_of_changes(QueueId) override {}
-  void delete_queue(QueueId, std::string_view, FoundAt) override { ++deletions; }
+  void delete_queue(QueueId, std::string_view) override { ++deletions; }
 
   std::uint64_t time = 1;  // milliseconds, of both clocks
   std::uint64_t clock_error = 0;

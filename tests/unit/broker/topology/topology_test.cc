@@ -183,14 +183,15 @@ TEST(Topology, UnbindingTheLastBindingRemovesAnAutoDeleteExchange) {
   EXPECT_FALSE(broker.exchange("x"));
 }
 
-TEST(Topology, DeletionThatRestsOnAnOldFindingLapses) {
+TEST(Topology, DeletionIsSkippedAfterItsDeadline) {
   Running broker;
   broker.succeed(queue("q"));
   const auto now = std::chrono::steady_clock::now();
-  EXPECT_TRUE(broker.run(DeleteQueue{.vhost = "/", .name = "q", .found_at = now - 2 * kUntilLapsed})
-                  .skipped);
+  EXPECT_TRUE(
+      broker.run(DeleteQueue{.vhost = "/", .name = "q", .deadline = now - std::chrono::seconds(1)})
+          .skipped);
   EXPECT_TRUE(broker.queue("q"));
-  broker.succeed(DeleteQueue{.vhost = "/", .name = "q", .found_at = now + std::chrono::hours(1)});
+  broker.succeed(DeleteQueue{.vhost = "/", .name = "q", .deadline = now + std::chrono::hours(1)});
   EXPECT_FALSE(broker.queue("q"));
 }
 

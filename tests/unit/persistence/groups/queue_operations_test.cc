@@ -104,6 +104,14 @@ TEST(QueueOperations, ThoseOfStreamsKeepTheirBytesForEver) {
               !offset.follows);
 }
 
+TEST(QueueOperations, ACloseHasNoFields) {
+  const std::string frozen("\x0c\0", 2);
+  OperationWriter writer;
+  writer.add(CloseOperation{});
+  EXPECT_EQ(*writer.take(), frozen);
+  EXPECT_TRUE(std::holds_alternative<CloseOperation>(read_all(frozen).at(0)));
+}
+
 TEST(QueueOperations, ATurnHasAKindOfItsOwn) {
   const std::string frozen = "\x0b\x03\x02\x07g";
   OperationWriter writer;

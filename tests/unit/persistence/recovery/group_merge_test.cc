@@ -74,6 +74,18 @@ TEST_F(GroupMergeTest, WhatWasAppliedStaysWhenAWholeStateIsToCome) {
               ElementsAre("publish " + lane_ + "/0 |a", "state " + lane_ + "/2 0-1"));
 }
 
+TEST_F(GroupMergeTest, AQueueStartsClosedOnlyIfItsCloseWasCommitted) {
+  const auto starts_closed = [this] {
+    return std::string_view(*finish().snapshot.state).ends_with(*bytes_of({CloseOperation{}}));
+  };
+  take({state(1, kThree, {}), entry(2, 1, {CloseOperation{}})});
+  EXPECT_FALSE(starts_closed());
+  take({state(1, kThree, {}), entry(2, 1, {CloseOperation{}}), entry(3, 2, {publish(0, "a")})});
+  EXPECT_TRUE(starts_closed());
+  take({state(3, kThree, {CloseOperation{}})});
+  EXPECT_TRUE(starts_closed());
+}
+
 TEST_F(GroupMergeTest, LoneMemberHasAllCommitted) {
   take({state(1, kAlone, {}), entry(2, 1, {publish(0, "a")}),
         entry(3, 1, {SettleOperation{at(0), 1}})});
