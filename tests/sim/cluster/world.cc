@@ -1,6 +1,7 @@
 #include "tests/sim/cluster/world.h"
 
 #include <algorithm>
+#include <set>
 
 namespace coney::sim::cluster {
 
@@ -57,6 +58,13 @@ bool World::attempt(Node& node, const std::function<void(Client&)>& session) con
     judge(closed, began, nullptr);
     return false;
   }
+}
+
+std::string fresh_name(Dice& dice, std::string_view kind) {
+  static std::set<std::string> given;  // Each run has a process of its own.
+  std::string name = fmt::format("{}.{}", kind, dice.below(1'000'000'000));
+  while (!given.insert(name).second) name += '0';
+  return name;
 }
 
 os::Thread& World::start_thread(std::string name, std::function<void()> work) {

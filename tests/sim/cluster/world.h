@@ -104,9 +104,7 @@ struct World {
 };
 
 // A name that no other step uses.
-inline std::string fresh_name(Dice& dice, std::string_view kind) {
-  return fmt::format("{}.{}", kind, dice.below(1'000'000'000));
-}
+std::string fresh_name(Dice& dice, std::string_view kind);
 
 // A fault or an operator's action lasts while this lives.
 class Disturbance {
