@@ -210,7 +210,7 @@ phase_simulator() {
   build/gate/bin/coney-sim --from "$CONEY_SEED" --seeds 400
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 2 --twice
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 12
-  build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 44 --shortage all
+  build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 45 --shortage all
   build/gate/bin/coney-sim cluster --from 4 --seeds 2 --streams
   build/gate/bin/coney-sim cluster --from 1 --seeds 4 --delivery
 }
@@ -331,7 +331,7 @@ phase_simulator-long() {
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 20 --mixed
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 40 --streams
   build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 40 --delivery
-  build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 88 --shortage all
+  build/gate/bin/coney-sim cluster --from "$CONEY_SEED" --seeds 90 --shortage all
   build/gate/bin/coney-sim cluster --from 81165 --seeds 1 --mixed  # A restarted node got no statistics.
   build/gate/bin/coney-sim cluster --from 83198 --seeds 1 --mixed  # A policy hid that a queue was down.
   build/gate/bin/coney-sim cluster --from 83818 --seeds 1 --mixed  # A late retained message won at a new node.

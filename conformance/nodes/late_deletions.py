@@ -29,14 +29,14 @@ EXPIRING = {"durable": True, "arguments": {"x-queue-type": "quorum", "x-expires"
 AUTO_DELETE = {"durable": True, "auto_delete": True}
 
 
-def declare_mirrored(name):
+def declare_mirrored(name, settings=AUTO_DELETE):
     def is_mirrored():
         return len(cluster.nodes[1].get(f"/queues/%2F/{name}").get("synchronised_slave_nodes", [])) == 2
 
     await_view(EVERY_NODE)
     cluster.ctl("set_policy", "mirrors", "^mirrored", '{"ha-mode": "all"}')
     with channel_at(1) as channel:
-        channel.queue_declare(name, **AUTO_DELETE)
+        channel.queue_declare(name, **settings)
     until(f"the mirrors of {name}", is_mirrored, pause=0.1)
 
 
@@ -89,18 +89,37 @@ def expiry_in_partition():
     expect_survival("cut", EXPIRING, fault())
 
 
+def expect_survival_of_short_partition(name, before=lambda: None, at_once=lambda: None):
+    """The routes of node 1, the leader, are healed before its links end, with what these still hold."""
+    with channel_at(2) as channel:
+        channel.confirm_delivery()
+        before()
+        with routes_cut(1):
+            at_once()
+            channel.basic_consume(name, lambda *_: None)
+            channel.basic_publish("", name, b"kept", PERSISTENT, mandatory=True)
+        time.sleep(3)  # Nothing shows that no deletion is on its way.
+        expect(channel.queue_declare(name, passive=True).method.consumer_count, 1)
+
+
 @check("a queue that expires during a short partition stays for a consumer of the next leader")
 def expiry_in_short_partition():
     declare_expiring("short")
-    with channel_at(2) as channel:
-        channel.confirm_delivery()
-        time.sleep(EXPIRY - 0.8)  # The queue expires before the leader's lease ends.
-        with routes_cut(1):  # They are healed before the links end, with what these still hold.
-            channel.basic_consume("short", lambda *_: None)
-            channel.basic_publish("", "short", b"kept", PERSISTENT, mandatory=True)
-        time.sleep(3)  # Nothing shows that no deletion is on its way.
-        expect(channel.queue_declare("short", passive=True).method.consumer_count, 1)
+    expect_survival_of_short_partition("short", before=lambda: time.sleep(EXPIRY - 0.8))
     await_end("short")
+
+
+@check("a deletion with conditions at a cut-off leader spares a queue that the next leader has given a consumer")
+def conditional_deletion_in_short_partition():
+    name = "mirrored.conditional"
+    declare_mirrored(name, {"durable": True})
+    with channel_at(1) as deleter:
+        def delete():
+            deleter._impl.queue_delete(name, if_unused=True, if_empty=True)
+            deleter.connection.process_data_events(0)
+
+        # The purge keeps the group awake, so that the election does not wait for the end of a link.
+        expect_survival_of_short_partition(name, before=lambda: deleter.queue_purge(name), at_once=delete)
 
 
 @check("a cut-off leader whose last consumer leaves does not delete an auto-delete queue on its return")

@@ -99,7 +99,7 @@ struct TrackOperation {
   // that, because its log may lose one record and keep the next.
   std::optional<std::uint64_t> follows{};
 };
-// The leader has found the queue unused. No leader serves it again, and each asks for its deletion.
+// The queue is to be deleted. No leader serves it again, and each asks for its deletion.
 struct CloseOperation {};
 using QueueOperation =
     std::variant<PublishOperation, RefuseOperation, SettleOperation, ReturnOperation,

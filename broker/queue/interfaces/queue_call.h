@@ -38,13 +38,10 @@ struct CancelCall {
   Outstanding held = Outstanding::kKept;
 };
 struct PurgeCall {};
-// Checks the conditions; when they hold, the caller has the topology delete the queue. That may
-// fail, so the queue goes on working until it is retired. Only a replicated auto-delete queue ends
-// as soon as `if_unused` holds, because that call may stand for its last consumer's cancel.
+// Checks the conditions; when they hold, the caller has the topology delete the queue. That may be
+// late or fail. Without a condition, the queue goes on working until it is retired. With one, it
+// closes at once, so that the condition still holds, and it sees to its deletion itself.
 struct DeleteCall {
-  // Milliseconds for which a queue that was found unused refuses new consumers.
-  static constexpr std::uint64_t kClosedFor = 2000;
-
   bool if_unused = false;
   bool if_empty = false;
   bool has_condition() const { return if_unused || if_empty; }

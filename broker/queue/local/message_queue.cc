@@ -26,7 +26,7 @@ MessageQueue::MessageQueue(QueueHost& host, QueueJournal& journal, QueueId id,
 }
 
 void MessageQueue::change_settings(QueueSettingsPtr settings) {
-  if (is_being_deleted_) return;
+  if (is_being_deleted_ && !replication_) return;
   set_time();
   for (auto& lane : lanes_.storages()) lane.storage->take_settings(*settings);
   core_.change_settings(std::move(settings));
@@ -39,6 +39,8 @@ PublishOutcome MessageQueue::publish(MessageRef message, const PublishId& id, Bo
                                      const MessageFacts& facts) {
   host_.check_thread();
   assert(!replication_);
+  if (refuses_messages()) [[unlikely]]
+    return PublishOutcome::kRefused;
   if (relay_) [[unlikely]]
     return relay_->publish(*message, id, facts.is_transferred);
   if (core_.is_timed() || core_.has_ttl(*message)) [[unlikely]]
@@ -357,9 +359,14 @@ void MessageQueue::delete_if_forgotten() {
 
 // ---- deletion ----
 
+// As in RabbitMQ, a publish that coincides with the end of a queue is confirmed. That does not hold
+// for a deletion that takes long, or for an exchange that has returned too late for its queue.
 void MessageQueue::begin_deletion() {
+  constexpr std::uint64_t kUntilOverdue = 5000;  // Milliseconds.
   assert(!is_being_deleted_);
   is_being_deleted_ = true;
+  refuses_messages_at_ = replication_ ? host_.uptime() + kUntilOverdue : UINT64_MAX;
+  if (relay_) refuse_messages();
   if (replication_) replication_->close();
 }
 
@@ -368,10 +375,11 @@ void MessageQueue::delete_itself() {
   if (!replication_) ask_for_deletion();
 }
 
-// The last consumer's node deletes an auto-delete queue in that user's name, unless it has failed.
+// If a client has caused the end, its node asks in that user's name, unless the node has failed.
 void MessageQueue::close_committed() {
   assert(is_being_deleted_ && replication_);
-  record_->auto_delete && !has_expired() ? ask_for_deletion_later() : ask_for_deletion();
+  has_expired() || core_.settings().is_of_exchange() ? ask_for_deletion()
+                                                     : ask_for_deletion_later();
 }
 
 void MessageQueue::ask_for_deletion() {

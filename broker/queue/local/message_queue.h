@@ -130,6 +130,12 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
   // REQUIRES: !is_being_deleted()
   void begin_deletion();
   void close_committed();
+  // From now on publishers get a nack, and not a confirm for what goes with the queue.
+  // REQUIRES: is_being_deleted()
+  void refuse_messages() { refuses_messages_at_ = 0; }
+  bool refuses_messages() const {
+    return is_being_deleted_ && host_.uptime() >= refuses_messages_at_;
+  }
 
  private:
   bool admit(const ConsumerOptions& consumer) override;
@@ -184,6 +190,7 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
   std::uint64_t wakes_at_uptime_ = UINT64_MAX;
   std::uint64_t last_used_ = 0;                      // for its expiry
   std::uint64_t asks_for_deletion_at_ = UINT64_MAX;  // Is set once its close is committed.
+  std::uint64_t refuses_messages_at_ = UINT64_MAX;
   DeliveryHolds holds_;
   Lifetime lifetime_;
   WaitSampler sampler_;

@@ -24,7 +24,7 @@ std::uint32_t MessageQueue::batchable_count(std::span<const MessageRef> messages
 Published MessageQueue::publish_some(std::span<MessageRef> messages, const PublishId& id,
                                      BodyId body) {
   host_.check_thread();
-  const std::uint32_t count = batchable_count(messages);
+  const std::uint32_t count = is_being_deleted_ ? 0 : batchable_count(messages);
   if (count == 0) return {1, publish(std::move(messages.front()), id, body, {})};
   QueueStorage* storage = logs() && keeps(*messages.front())
                               ? &lanes_.storage_of(core_.level_for(*messages.front()))

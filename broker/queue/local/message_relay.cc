@@ -20,8 +20,6 @@ constexpr std::uint64_t kUntilDiskHasRoom = 2, kUntilBound = 1000;  // Milliseco
 
 PublishOutcome MessageRelay::publish(const Message& message, const PublishId& id,
                                      bool is_transferred) {
-  // The exchange has returned too late for this queue, and will get another.
-  if (queue_.is_being_deleted()) return PublishOutcome::kRefused;
   queue_.set_time();
   const std::uint64_t now = queue_.host().wall_time();
   MessageRef waiting = begin_wait(message, queue_.core().settings().purpose, now);

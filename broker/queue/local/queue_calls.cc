@@ -151,7 +151,7 @@ QueueAnswer QueueCalls::answer(const GetCall& call) {
 }
 
 QueueAnswer QueueCalls::answer(const SubscribeCall& call) {
-  if (queue_.host().uptime() < refuses_consumers_until_) return {.status = QueueStatus::kGone};
+  if (queue_.is_being_deleted()) return {.status = QueueStatus::kGone};
   ConsumerOptions options = call.options;
   // Quorum queues know no exclusive consumers, and a single active consumer rules them out.
   if (queue_.core().settings().type == QueueType::kQuorum) options.exclusive = false;
@@ -194,9 +194,8 @@ QueueAnswer QueueCalls::answer(const DeleteCall& call) {
     answer.status = QueueStatus::kInUse;
   } else {
     answer.delete_now = true;
-    if (call.if_unused) refuses_consumers_until_ = queue_.host().uptime() + DeleteCall::kClosedFor;
-    if (call.if_unused && queue_.replication() && queue_.record().auto_delete)
-      queue_.begin_deletion();
+    if (call.has_condition()) queue_.begin_deletion();
+    if (call.if_empty) queue_.refuse_messages();
   }
   return answer;
 }

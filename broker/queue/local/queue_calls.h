@@ -73,8 +73,7 @@ class QueueCalls {
   bool is_removal(const MessageCall& call, const QueueAnswer& answer) const;
 
   MessageQueue& queue_;
-  std::vector<WaitingCall> waiting_;           // The oldest call is first.
-  std::uint64_t refuses_consumers_until_ = 0;  // Milliseconds of QueueHost::uptime().
+  std::vector<WaitingCall> waiting_;  // The oldest call is first.
 };
 
 }  // namespace coney

@@ -92,7 +92,9 @@ void MessageReplica::lead() {
   // Only the first leader of a queue knows that no message has just been delivered.
   if (!queue_.lanes().storages().empty()) queue_.core().choice().start_without_credit();
   if (QueueAnnotations* annotations = queue_.find_annotations()) annotations->begin_to_decide();
-  if (is_closed_) queue_.begin_deletion();
+  if (!is_closed_) return;
+  queue_.begin_deletion();
+  queue_.refuse_messages();
 }
 
 void MessageReplica::serve(bool may) {

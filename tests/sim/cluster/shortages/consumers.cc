@@ -1,5 +1,6 @@
 // Guarantees 3, 8 and 9: consumers whose node, link or leader is slow or gone.
 
+#include "tests/sim/cluster/activities/unused_queue.h"
 #include "tests/sim/cluster/shortages/stage.h"
 
 namespace coney::sim::cluster {
@@ -92,11 +93,16 @@ void lose_leader_with_first_consumer(World& world, Dice& dice) {
   world.temporary_queues[name] = [] { return true; };
 }
 
+void return_to_unused_queues(World& world, Dice& dice) {
+  for (int n = 0; n != 6; ++n) return_to_unused_queue(world, dice);
+}
+
 constexpr Shortage kConsumerShortages[] = {
     {"consumer-holds-many", hold_many_during_transfer},
     {"consumer-exclusive", displace_exclusive_consumer},
     {"consumer-auto-delete", lose_only_consumer},
     {"consumer-of-new-queue", lose_leader_with_first_consumer},
+    {"consumer-of-unused-queue", return_to_unused_queues},
 };
 
 }  // namespace
