@@ -160,7 +160,8 @@ bool ProxiedGroup::must_postpone(const ProxyMessage& message) {
   if (const auto* call = std::get_if<CallRequest>(&message.what))
     return !holds_lease() && queue_.needs_lease(*call);
   const auto* publish = std::get_if<PublishRequest>(&message.what);
-  return publish && publish->message->size() >= kLargeMessage && !admits(*publish->message);
+  return publish && (queue_.holds_publishes() ||
+                     (publish->message->size() >= kLargeMessage && !admits(*publish->message)));
 }
 
 void ProxiedGroup::dispatch(const ProxyMessage& message) {

@@ -35,6 +35,8 @@ class LeaderQueue {
   virtual bool is_idle() { return false; }
   // Decides on a publish as if it were the next message of the queue.
   virtual Judgement judge(const PublishRequest& publish) = 0;
+  // While this is true, publishes wait unjudged, and so does all that comes behind them.
+  virtual bool holds_publishes() { return false; }
   // The last judged publish was accepted, and has this position if it is ever committed.
   virtual void taken(QueuePosition /*position*/) {}
   // attach() requires the messages that the proxy holds to be in memory. The queue reads those in

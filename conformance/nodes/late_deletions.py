@@ -21,6 +21,7 @@ from conformance.nodes.scene import (
     refusal,
     routes_cut,
     run,
+    succeeds,
 )
 from conformance.waiting import PATIENCE, until
 
@@ -120,6 +121,20 @@ def conditional_deletion_in_short_partition():
 
         # The purge keeps the group awake, so that the election does not wait for the end of a link.
         expect_survival_of_short_partition(name, before=lambda: deleter.queue_purge(name), at_once=delete)
+
+
+@check("a queue without replicas confirms nothing while its conditional deletion waits for a majority")
+def conditional_deletion_without_majority():
+    await_view(EVERY_NODE)
+    with channel_at(1) as channel:
+        channel.confirm_delivery()
+        channel.queue_declare("single", durable=True)
+        with cut_off(1):
+            with channel_at(1) as deleter:
+                expect(refusal(lambda: deleter.queue_delete("single", if_unused=True))[0], 541)
+            expect(succeeds(lambda: channel.basic_publish("", "single", b"refused", PERSISTENT))(), False)
+    await_view(EVERY_NODE)
+    await_end("single")
 
 
 @check("a cut-off leader whose last consumer leaves does not delete an auto-delete queue on its return")

@@ -39,8 +39,8 @@ PublishOutcome MessageQueue::publish(MessageRef message, const PublishId& id, Bo
                                      const MessageFacts& facts) {
   host_.check_thread();
   assert(!replication_);
-  if (refuses_messages()) [[unlikely]]
-    return PublishOutcome::kRefused;
+  if (closing_ && id.sequence != 0) [[unlikely]]
+    return closing_->hold(id);
   if (relay_) [[unlikely]]
     return relay_->publish(*message, id, facts.is_transferred);
   if (core_.is_timed() || core_.has_ttl(*message)) [[unlikely]]
@@ -122,7 +122,7 @@ void MessageQueue::settle(QueuePosition first, std::uint64_t count, Settlement s
 void MessageQueue::requeue(QueuePosition first, std::uint64_t count, Return how, bool more) {
   // As in RabbitMQ, what the last consumer of an auto-delete queue held never becomes a dead
   // letter.
-  if (is_being_deleted_) return;
+  if (is_being_deleted_ && core_.consumers().count() == 0) return;
   core_.requeue(first, count, how, more);
   if (QueueStorage* storage = lanes_.find_storage(level_of(first))) {
     storage->returned(place_of(first), count);
@@ -181,7 +181,7 @@ void MessageQueue::on_time() {
   }
   if (host_.wall_time() >= wakes_at_) wakes_at_ = UINT64_MAX;
   if (uptime >= wakes_at_uptime_) wakes_at_uptime_ = UINT64_MAX;
-  if (uptime >= asks_for_deletion_at_) ask_for_deletion();
+  if (closing_) closing_->on_time();
   if (is_being_deleted_ || !serves()) return;
   set_time();
   core_.set_steady_time(uptime);
@@ -196,7 +196,8 @@ void MessageQueue::on_time() {
   calls_.serve();
   if (relay_) relay_->pass_on_due();
   if (!has_expired()) return changed();
-  delete_itself();
+  begin_deletion();
+  if (!closing_) host_.delete_queue(id_, reason_for_end());
 }
 
 void MessageQueue::used() {
@@ -321,7 +322,7 @@ void MessageQueue::retry_dead_letters() {
 
 void MessageQueue::compact() {
   // Whoever was to have the queue deleted may have failed, or have died before that.
-  if (is_being_deleted_ && !replication_) ask_for_deletion();
+  if (is_being_deleted_ && !closing_) host_.delete_queue(id_, reason_for_end());
   core_.lanes().compact();
   for (auto& lane : lanes_.storages()) lane.storage->compact();
   cache_.offer_rest();
@@ -354,46 +355,32 @@ void MessageQueue::delete_if_forgotten() {
       (exchange && exchange->has_queue_for(purpose)))
     last_used_ = host_.uptime();
   if (is_being_deleted_ || host_.uptime() <= last_used_ + kUntilForgotten) return;
-  delete_itself();
+  close();
 }
 
 // ---- deletion ----
 
-// As in RabbitMQ, a publish that coincides with the end of a queue is confirmed. That does not hold
-// for a deletion that takes long, or for an exchange that has returned too late for its queue.
 void MessageQueue::begin_deletion() {
-  constexpr std::uint64_t kUntilOverdue = 5000;  // Milliseconds.
+  assert(!is_being_deleted_);
+  if (replication_) return close();
+  is_being_deleted_ = true;
+}
+
+// A message for a relay shows that its exchange has returned, so it must not count as unroutable.
+void MessageQueue::close() {
   assert(!is_being_deleted_);
   is_being_deleted_ = true;
-  refuses_messages_at_ = replication_ ? host_.uptime() + kUntilOverdue : UINT64_MAX;
-  if (relay_) refuse_messages();
-  if (replication_) replication_->close();
+  closing_ = std::make_unique<QueueClosing>(*this, reason_for_end(), !relay_);
+  replication_ ? replication_->close() : closing_->committed();
 }
 
-void MessageQueue::delete_itself() {
-  begin_deletion();
-  if (!replication_) ask_for_deletion();
+std::string_view MessageQueue::reason_for_end() const {
+  if (core_.settings().is_of_exchange()) return deletion_reason::kUnneeded;
+  return has_expired() ? deletion_reason::kExpired : std::string_view();
 }
 
-// If a client has caused the end, its node asks in that user's name, unless the node has failed.
-void MessageQueue::close_committed() {
-  assert(is_being_deleted_ && replication_);
-  has_expired() || core_.settings().is_of_exchange() ? ask_for_deletion()
-                                                     : ask_for_deletion_later();
-}
-
-void MessageQueue::ask_for_deletion() {
-  std::string_view reason;
-  if (has_expired()) reason = deletion_reason::kExpired;
-  if (core_.settings().is_of_exchange()) reason = deletion_reason::kUnneeded;
-  if (replication_) ask_for_deletion_later();
-  host_.delete_queue(id_, reason);
-}
-
-void MessageQueue::ask_for_deletion_later() {
-  constexpr std::uint64_t kBetweenRequests = 1000;  // Milliseconds.
-  asks_for_deletion_at_ = host_.uptime() + kBetweenRequests;
-  host_.wake_queue_at_uptime(id_, asks_for_deletion_at_);
+void MessageQueue::end_closing() {
+  if (const auto closing = std::move(closing_)) closing->deleted();
 }
 
 // ---- replication ----
@@ -451,7 +438,7 @@ void MessageQueue::stop_leading() {
   core_.pause(false);  // This replica would not hear that the next leader was told to resume.
   if (lanes_.find_dead_letters()) lanes_.dead_letters().start_over();
   is_being_deleted_ = false;  // The next leader learns of the decision from the log, if at all.
-  asks_for_deletion_at_ = UINT64_MAX;
+  closing_.reset();
   calls_.drop_all();
   links_.reset();
   if (relay_) relay_->start_over();
@@ -595,12 +582,14 @@ void MessageQueue::dismiss_clients() {
   for (const ConsumerKey& consumer : consumers) core_.cancel(consumer);
   cancel(consumers);
   calls_.retire();
+  end_closing();
 }
 
 void MessageQueue::retire() {
   core_.choice().withdraw_announcements();
   if (!replication_) cancel(core_.consumers().keys());
   calls_.retire();
+  end_closing();
   if (replication_) replication_->retire();
   for (auto& lane : lanes_.storages()) lane.storage->deleted();
 }

@@ -18,6 +18,7 @@
 #include "broker/queue/local/queue_annotations.h"
 #include "broker/queue/local/queue_cache.h"
 #include "broker/queue/local/queue_calls.h"
+#include "broker/queue/local/queue_closing.h"
 #include "broker/queue/local/queue_lanes.h"
 #include "broker/queue/local/queue_replication.h"
 #include "broker/queue/local/wait_sampler.h"
@@ -125,17 +126,15 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
   bool ends_with_client() const { return record_->exclusive || record_->auto_delete; }
   // The first half of retire(), after which the queue only sends its dead letters.
   void dismiss_clients();
-  // The queue is unused, and refuses all further calls. A replicated queue may be deleted only once
-  // that decision is committed, because the next leader could otherwise have new clients.
-  // REQUIRES: !is_being_deleted()
+  // The queue has ended for lack of use, and refuses further clients. If it is replicated, it
+  // closes. REQUIRES: !is_being_deleted()
   void begin_deletion();
-  void close_committed();
-  // From now on publishers get a nack, and not a confirm for what goes with the queue.
-  // REQUIRES: is_being_deleted()
-  void refuse_messages() { refuses_messages_at_ = 0; }
-  bool refuses_messages() const {
-    return is_being_deleted_ && host_.uptime() >= refuses_messages_at_;
-  }
+  // Like begin_deletion(), but the queue also stores no more confirmed messages, and sees to its
+  // deletion itself. A replicated queue first commits the decision, because the next leader could
+  // otherwise have new clients. REQUIRES: !is_being_deleted()
+  void close();
+  // Is null unless the queue is closed.
+  QueueClosing* closing() { return closing_.get(); }
 
  private:
   bool admit(const ConsumerOptions& consumer) override;
@@ -168,9 +167,8 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
   bool is_unused() const;
   std::uint64_t expiry() const;
   bool has_expired() const;
-  void delete_itself();
-  void ask_for_deletion();
-  void ask_for_deletion_later();
+  std::string_view reason_for_end() const;
+  void end_closing();
   void delete_if_forgotten();
   void let_go();
 
@@ -184,13 +182,12 @@ class MessageQueue final : public Queue, public StoredQueue, private QueueSink {
   std::unique_ptr<QueueReplication> replication_;  // null: it is not replicated
   std::unique_ptr<LinkConsumers> links_;           // Null until a consumer has link credit.
   std::unique_ptr<QueueAnnotations> annotations_;
+  std::unique_ptr<QueueClosing> closing_;
   std::uint64_t wakes_at_ = UINT64_MAX;  // for its messages; milliseconds since 1970
   // Milliseconds of QueueHost::uptime().
   std::uint64_t wakes_about_ = 0;  // The same as wakes_at_, unless the clock is set back.
   std::uint64_t wakes_at_uptime_ = UINT64_MAX;
-  std::uint64_t last_used_ = 0;                      // for its expiry
-  std::uint64_t asks_for_deletion_at_ = UINT64_MAX;  // Is set once its close is committed.
-  std::uint64_t refuses_messages_at_ = UINT64_MAX;
+  std::uint64_t last_used_ = 0;  // for its expiry
   DeliveryHolds holds_;
   Lifetime lifetime_;
   WaitSampler sampler_;

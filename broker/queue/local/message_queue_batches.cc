@@ -7,7 +7,7 @@ namespace coney {
 
 // Returns how many of the leading messages can be published as one batch.
 std::uint32_t MessageQueue::batchable_count(std::span<const MessageRef> messages) {
-  if (messages.size() == 1 || relay_ || duplicates_ || !core_.takes_batches()) return 0;
+  if (messages.size() == 1 || relay_ || duplicates_ || closing_ || !core_.takes_batches()) return 0;
   const bool persistent = messages.front()->persistent();
   // If they are published one by one, the messages may be delivered before they are logged.
   if (logs() && keeps(*messages.front()) && core_.gives_away()) return 0;
@@ -24,7 +24,7 @@ std::uint32_t MessageQueue::batchable_count(std::span<const MessageRef> messages
 Published MessageQueue::publish_some(std::span<MessageRef> messages, const PublishId& id,
                                      BodyId body) {
   host_.check_thread();
-  const std::uint32_t count = is_being_deleted_ ? 0 : batchable_count(messages);
+  const std::uint32_t count = batchable_count(messages);
   if (count == 0) return {1, publish(std::move(messages.front()), id, body, {})};
   QueueStorage* storage = logs() && keeps(*messages.front())
                               ? &lanes_.storage_of(core_.level_for(*messages.front()))

@@ -22,7 +22,11 @@ std::optional<QueueAnswer> QueueCalls::take(NodeNumber proxy, const QueueCall& c
                                             QueueCaller&& caller) {
   queue_.host().check_thread();
   if (queue_.is_being_deleted() && !std::holds_alternative<CancelCall>(call)) {
-    QueueAnswer gone{.status = QueueStatus::kGone};
+    // A deletion or a purge has nothing left to do.
+    const bool deletes = std::holds_alternative<DeleteCall>(call);
+    const bool succeeds = deletes || std::holds_alternative<PurgeCall>(call);
+    QueueAnswer gone{.status = succeeds ? QueueStatus::kOk : QueueStatus::kGone,
+                     .delete_now = deletes};
     if (is_closing() && defers_removal(caller, gone)) return std::nullopt;
     return gone;
   }
@@ -194,8 +198,7 @@ QueueAnswer QueueCalls::answer(const DeleteCall& call) {
     answer.status = QueueStatus::kInUse;
   } else {
     answer.delete_now = true;
-    if (call.has_condition()) queue_.begin_deletion();
-    if (call.if_empty) queue_.refuse_messages();
+    if (call.has_condition()) queue_.close();
   }
   return answer;
 }

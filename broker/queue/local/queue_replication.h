@@ -57,7 +57,7 @@ class QueueReplication {
   virtual bool get_awaits_horizon() = 0;
   // Answers once all that the queue has decided so far is committed. REQUIRES: group().leads()
   virtual void answer_when_committed(QueueCaller caller, QueueAnswer answer) = 0;
-  // Logs that the queue is to be deleted. MessageQueue::close_committed() follows, unless this
+  // Logs that the queue is to be deleted. QueueClosing::committed() follows, unless this
   // replica loses the lead first. REQUIRES: group().leads()
   virtual void close() = 0;
   virtual GroupStatus status() const = 0;

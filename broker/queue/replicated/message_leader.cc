@@ -30,11 +30,15 @@ void MessageLeader::stop_leading() {
 
 // ---- publishers ----
 
+bool MessageLeader::holds_publishes() {
+  return queue_.closing() && !queue_.closing()->refuses_messages();
+}
+
 MessageLeader::Judgement MessageLeader::judge(const PublishRequest& publish) {
   assert(replica_.leads());
   queue_.count_publish();
   MessageRef message = publish.message;
-  if (queue_.refuses_messages()) return {.refused = true};
+  if (queue_.closing()) return {.refused = true};
   if (queue_.relays() || queue_.core().has_ttl(*message)) queue_.set_time();
   if (queue_.core().refuses(message->body().size()) ||
       (publish.facts.is_transferred && queue_.core().would_drop_for(message->body().size()))) {

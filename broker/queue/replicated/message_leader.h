@@ -28,6 +28,7 @@ class MessageLeader final : public LeaderQueue {
   // ---- LeaderQueue ----
   void prepare_handover() override { horizon_.prepare_handover(); }
   bool is_idle() override { return queue_.is_idle() && browses_.empty(); }
+  bool holds_publishes() override;
   Judgement judge(const PublishRequest& publish) override;
   void taken(QueuePosition position) override;
   std::uint64_t prepare_to_attach(std::span<const QueuePosition> held) override;

@@ -77,6 +77,7 @@ void MessageReplica::start_with_messages() {
 
 void MessageReplica::retire() {
   replica_.stop_waiting_for_commits();
+  has_committed_close_ = false;
   send_answers();
 }
 
@@ -92,9 +93,7 @@ void MessageReplica::lead() {
   // Only the first leader of a queue knows that no message has just been delivered.
   if (!queue_.lanes().storages().empty()) queue_.core().choice().start_without_credit();
   if (QueueAnnotations* annotations = queue_.find_annotations()) annotations->begin_to_decide();
-  if (!is_closed_) return;
-  queue_.begin_deletion();
-  queue_.refuse_messages();
+  if (is_closed_) queue_.close();
 }
 
 void MessageReplica::serve(bool may) {
@@ -174,7 +173,7 @@ void MessageReplica::tell_of_commits() {
   has_news_ = false;
   queue_.core().set_under_way(uncommitted_.count(), uncommitted_.bytes());
   queue_.changed();
-  if (std::exchange(has_committed_close_, false)) queue_.close_committed();
+  if (std::exchange(has_committed_close_, false)) queue_.closing()->committed();
   send_answers();
   queue_.calls().serve();
 }

@@ -53,5 +53,33 @@ TEST_F(MessageQueueTest, GetsThatWaitHearThatTheQueueIsGone) {
   EXPECT_EQ(answers_, (std::vector<std::string>{"gone"}));
 }
 
+constexpr PublishId kConfirmed{{ShardId{0}, 0, 1}, 1, 1};
+
+TEST_F(MessageQueueTest, AClosedQueueConfirmsAPublishOnlyWhenItIsDeleted) {
+  EXPECT_TRUE(queue_.call(DeleteCall{.if_empty = true}, {}).value().delete_now);
+  EXPECT_EQ(queue_.publish(queue_message("a"), kConfirmed, {}, {}), PublishOutcome::kLater);
+  EXPECT_TRUE(host_.confirms.empty());
+  queue_.retire();
+  EXPECT_TRUE(host_.confirms.at(0).accepted);
+}
+
+TEST_F(MessageQueueTest, AClosedQueueAsksForItsOverdueDeletionAndRefusesMessages) {
+  queue_.call(DeleteCall{.if_unused = true}, {});
+  queue_.publish(queue_message("a"), kConfirmed, {}, {});
+  host_.time += 5000;
+  queue_.on_time();
+  EXPECT_EQ(host_.deletions, 1);
+  EXPECT_FALSE(host_.confirms.at(0).accepted);
+  EXPECT_EQ(queue_.publish(queue_message("b"), kConfirmed.after(1), {}, {}),
+            PublishOutcome::kRefused);
+}
+
+TEST_F(MessageQueueTest, ASecondDeletionOrAPurgeOfAClosedQueueSucceeds) {
+  queue_.call(DeleteCall{.if_unused = true}, {});
+  EXPECT_EQ(queue_.call(DeleteCall{.if_unused = true}, {}).value().status, QueueStatus::kOk);
+  EXPECT_EQ(queue_.call(PurgeCall{}, {}).value().status, QueueStatus::kOk);
+  EXPECT_EQ(queue_.call(CountCall{}, {}).value().status, QueueStatus::kGone);
+}
+
 }  // namespace
 }  // namespace coney::test

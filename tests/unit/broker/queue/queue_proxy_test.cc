@@ -306,30 +306,21 @@ TEST_F(QueueProxyTest, AQueueWhoseDeletionHasFailedKeepsWhatItConfirms) {
   EXPECT_EQ(ask(3, CountCall{}).messages, 1U);
 }
 
-TEST_F(QueueProxyTest, AQueueThatWasEmptyForItsDeletionRefusesMessagesAndDeletesItself) {
+TEST_F(QueueProxyTest, AClosedQueueConfirmsAPublishOnlyWhenItIsDeleted) {
   EXPECT_TRUE(ask(2, DeleteCall{.if_empty = true}).delete_now);
   publish(3, "a");
   wait(1500);
-  EXPECT_EQ(node(3).host.confirms.size(), 1U);
-  EXPECT_EQ(confirmed(3), 0U);
+  EXPECT_TRUE(node(3).host.confirms.empty());
   EXPECT_NE(node(1).host.deletions, 0);
-}
-
-TEST_F(QueueProxyTest, AClosedQueueRefusesMessagesOnceItsDeletionIsOverdue) {
-  EXPECT_TRUE(ask(2, DeleteCall{.if_unused = true}).delete_now);
-  publish(3, "a");
-  wait(6000);
-  publish(3, "b");
-  run();
-  EXPECT_EQ(node(3).host.confirms.size(), 2U);
+  node(3).queue->retire();
   EXPECT_EQ(confirmed(3), 1U);
 }
 
-TEST_F(QueueProxyTest, TheNextLeaderOfAClosedQueueRefusesMessagesAtOnce) {
+TEST_F(QueueProxyTest, TheNextLeaderOfAClosedQueueRefusesMessagesOnceTheDeletionIsOverdue) {
   EXPECT_TRUE(ask(2, DeleteCall{.if_unused = true}).delete_now);
-  lose(1);
   publish(3, "a");
-  wait(2000);
+  lose(1);
+  wait(8000);
   EXPECT_EQ(node(3).host.confirms.size(), 1U);
   EXPECT_EQ(confirmed(3), 0U);
 }
