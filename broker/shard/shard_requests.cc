@@ -1,5 +1,6 @@
 #include "broker/shard/shard_requests.h"
 
+#include <algorithm>
 #include <cassert>
 #include <utility>
 
@@ -34,7 +35,8 @@ void ShardRequests::handle_request(PublishRequestMail& mail) {
 
 void ShardRequests::answer(const OpenRequest& request) {
   ShardQueues& queues = shard_.queues();
-  PublishAnswer answer{.gone = request.is_stored.empty() && !queues.find(request.queue) &&
+  const bool is_nothing_stored = !std::ranges::contains(request.is_stored, true);
+  PublishAnswer answer{.gone = is_nothing_stored && !queues.find(request.queue) &&
                                queues.was_deleted(request.queue)};
   for (std::uint64_t n = 0; n != request.is_stored.size(); ++n) {
     if (request.is_stored[n])
@@ -80,7 +82,15 @@ void ShardRequests::confirm(const ConfirmMail& confirm) {
     assert(!requests_.empty() && requests_.begin()->first <= sequence);
     const auto at = std::prev(requests_.upper_bound(sequence));
     at->second.is_stored.at(sequence - at->first) = confirm.accepted;
-    if (--at->second.open == 0) answer(requests_.extract(at).mapped());
+    if (--at->second.open != 0) continue;
+    OpenRequest request = std::move(requests_.extract(at).mapped());
+    // A queue that is being retired is still found, so it would not yet count as gone.
+    const Queue* queue = shard_.queues().find(request.queue);
+    if (!confirm.accepted && queue && queue->is_being_deleted()) {
+      shard_.run_later([this, later = std::move(request)] { answer(later); });
+    } else {
+      answer(request);
+    }
   }
 }
 

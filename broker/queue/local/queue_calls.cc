@@ -21,11 +21,14 @@ std::optional<QueueCalls::MessageCall> QueueCalls::message_call(const QueueCall&
 std::optional<QueueAnswer> QueueCalls::take(NodeNumber proxy, const QueueCall& call,
                                             QueueCaller&& caller) {
   queue_.host().check_thread();
-  if (queue_.is_being_deleted() && !std::holds_alternative<CancelCall>(call)) {
+  // A restart opens a queue without replicas again, so a purge has to be real.
+  const bool purges = std::holds_alternative<PurgeCall>(call);
+  const bool goes_on =
+      std::holds_alternative<CancelCall>(call) || (purges && !queue_.replication());
+  if (queue_.is_being_deleted() && !goes_on) {
     // A deletion or a purge has nothing left to do.
     const bool deletes = std::holds_alternative<DeleteCall>(call);
-    const bool succeeds = deletes || std::holds_alternative<PurgeCall>(call);
-    QueueAnswer gone{.status = succeeds ? QueueStatus::kOk : QueueStatus::kGone,
+    QueueAnswer gone{.status = deletes || purges ? QueueStatus::kOk : QueueStatus::kGone,
                      .delete_now = deletes};
     if (is_closing() && defers_removal(caller, gone)) return std::nullopt;
     return gone;

@@ -31,11 +31,9 @@ bool QueueClosing::refuses_messages() const {
   return queue_.host().uptime() >= refuses_at_;
 }
 
-// The broker's own senders, such as shovels, would take a confirm for a stored message.
 PublishOutcome QueueClosing::hold(const PublishId& id) {
   assert(id.sequence != 0);
-  if (refuses_messages() || !id.connection.valid() || held_.size() == kMostHeld)
-    return PublishOutcome::kRefused;
+  if (refuses_messages() || held_.size() == kMostHeld) return PublishOutcome::kRefused;
   if (held_.empty() || !held_.back().join({id})) held_.push_back({id});
   return PublishOutcome::kLater;
 }
@@ -50,9 +48,10 @@ void QueueClosing::ask_later() {
   queue_.host().wake_queue_at_uptime(queue_.id(), asks_at_);
 }
 
+// The broker's own senders, such as shovels, would take a confirm for a stored message.
 void QueueClosing::answer_publishers(bool accepted) {
   for (ConfirmMail& confirm : std::exchange(held_, {})) {
-    confirm.accepted = accepted;
+    confirm.accepted = accepted && confirm.first.connection.valid();
     queue_.host().confirm(confirm);
   }
 }

@@ -59,8 +59,10 @@ TEST_F(MessageQueueTest, AClosedQueueConfirmsAPublishOnlyWhenItIsDeleted) {
   EXPECT_TRUE(queue_.call(DeleteCall{.if_empty = true}, {}).value().delete_now);
   EXPECT_EQ(queue_.publish(queue_message("a"), kConfirmed, {}, {}), PublishOutcome::kLater);
   EXPECT_TRUE(host_.confirms.empty());
+  queue_.publish(queue_message("of a shovel"), {.sequence = 1}, {}, {});
   queue_.retire();
   EXPECT_TRUE(host_.confirms.at(0).accepted);
+  EXPECT_FALSE(host_.confirms.at(1).accepted);
 }
 
 TEST_F(MessageQueueTest, AClosedQueueAsksForItsOverdueDeletionAndRefusesMessages) {
@@ -75,9 +77,10 @@ TEST_F(MessageQueueTest, AClosedQueueAsksForItsOverdueDeletionAndRefusesMessages
 }
 
 TEST_F(MessageQueueTest, ASecondDeletionOrAPurgeOfAClosedQueueSucceeds) {
+  publish("a");
   queue_.call(DeleteCall{.if_unused = true}, {});
   EXPECT_EQ(queue_.call(DeleteCall{.if_unused = true}, {}).value().status, QueueStatus::kOk);
-  EXPECT_EQ(queue_.call(PurgeCall{}, {}).value().status, QueueStatus::kOk);
+  EXPECT_EQ(queue_.call(PurgeCall{}, {}).value().messages, 1U);
   EXPECT_EQ(queue_.call(CountCall{}, {}).value().status, QueueStatus::kGone);
 }
 

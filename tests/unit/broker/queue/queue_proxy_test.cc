@@ -312,7 +312,9 @@ TEST_F(QueueProxyTest, AClosedQueueConfirmsAPublishOnlyWhenItIsDeleted) {
   wait(1500);
   EXPECT_TRUE(node(3).host.confirms.empty());
   EXPECT_NE(node(1).host.deletions, 0);
+  node(3).queue->publish(queue_message("of a shovel"), {.sequence = 1}, {}, {});
   node(3).queue->retire();
+  EXPECT_EQ(node(3).host.confirms.size(), 2U);
   EXPECT_EQ(confirmed(3), 1U);
 }
 
