@@ -13,6 +13,7 @@ export async function startBalancer(nodes) {
       const passed = request(node.url + asked.url, { method: asked.method, headers: asked.headers, agent: false });
       const given = await new Promise((done) => passed.on('response', done).on('error', () => done()).end(body));
       if (!given) continue;
+      if (answer.destroyed) return void given.destroy(); // The browser has left the page meanwhile.
       answer.writeHead(given.statusCode, given.headers).flushHeaders();
       return void pipeline(given, answer, () => undefined);
     }
