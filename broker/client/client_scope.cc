@@ -163,14 +163,15 @@ void ClientScope::command(PermittedCommand command, std::function<void(bool exis
 }
 
 void ClientScope::delete_unused_queue(QueueId queue, const std::string& name,
-                                      std::function<void()> then) {
+                                      ChangeLog::Time asked_at, std::function<void()> then) {
   const StoredQueueId id = catalog().stored_id(vhost_name(), name, queue);
-  requests().ask_topology(
-      PermittedCommand::end_of_life({vhost_name(), name, id, deletion_reason::kAutoDelete}),
-      nullptr, [this, queue, then = std::move(then)](TopologyAnswer& answer) {
-        if (answer.error) shard().routes().tell(queue, DeleteCall{});
-        then();
-      });
+  DeleteQueue deletion{vhost_name(), name, id, deletion_reason::kAutoDelete};
+  deletion.asked_at = asked_at;
+  requests().ask_topology(PermittedCommand::end_of_life(std::move(deletion)), nullptr,
+                          [this, queue, then = std::move(then)](TopologyAnswer& answer) {
+                            if (answer.error) shard().routes().tell(queue, DeleteCall{});
+                            then();
+                          });
 }
 
 }  // namespace coney

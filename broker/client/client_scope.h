@@ -110,8 +110,10 @@ class ClientScope final : public Requester {
   }
   // Some of these commands have no answer yet.
   bool has_commands() const { return unanswered_commands_ != 0; }
-  // Takes an auto-delete queue out of the topology. If that fails, it is tried again later.
-  void delete_unused_queue(QueueId queue, const std::string& name, std::function<void()> then);
+  // Takes an auto-delete queue out of the topology. If that fails, it is tried again later. See
+  // DeleteQueue::asked_at.
+  void delete_unused_queue(QueueId queue, const std::string& name, ChangeLog::Time asked_at,
+                           std::function<void()> then);
 
  private:
   ClientConnection& connection_;

@@ -237,11 +237,11 @@ void Consumers::cancel(std::string_view tag, const std::function<void()>& then, 
   consumer->elsewhere.reset();  // It must not subscribe again if the queue's node is lost now.
   // What is on its way from the queue still reaches the client, in front of the answer.
   client_.ask(consumer->queue, CancelCall{consumer->key, held},
-              [this, then, number, queue = consumer->queue,
-               name = consumer->queue_name](QueueAnswer& result) {
+              [this, then, number, queue = consumer->queue, name = consumer->queue_name,
+               asked_at = ChangeLog::Clock::now()](QueueAnswer& result) {
                 remove(number);
                 if (!result.delete_now) return then();
-                client_.delete_unused_queue(queue, name, then);
+                client_.delete_unused_queue(queue, name, asked_at, then);
               });
 }
 
@@ -324,12 +324,12 @@ std::function<void()> Consumers::cancel_all(std::function<void()> then) {
     const CancelCall call{consumer.key, Outstanding::kReturned};
     if (!waits) return client_.shard().routes().tell(consumer.queue, call);
     ++*left;
-    client_.ask(
-        consumer.queue, call,
-        [this, done, queue = consumer.queue, name = consumer.queue_name](QueueAnswer& answer) {
-          if (!answer.delete_now) return done();
-          client_.delete_unused_queue(queue, name, done);
-        });
+    client_.ask(consumer.queue, call,
+                [this, done, queue = consumer.queue, name = consumer.queue_name,
+                 asked_at = ChangeLog::Clock::now()](QueueAnswer& answer) {
+                  if (!answer.delete_now) return done();
+                  client_.delete_unused_queue(queue, name, asked_at, done);
+                });
   });
   return done;
 }

@@ -163,8 +163,10 @@ void delete_known_queue(ClientScope& client, const PermittedCommand& deletion,
   if (!queue) return;
   if (queue->settings->type == QueueType::kQuorum && call.has_condition())
     return client.fail(condition_not_supported(*queue->record, call.if_unused));
-  const auto take_out = [&client, deletion, call, then, record = queue->record, id = queue->id,
-                         stored_id = queue->stored_id](QueueAnswer& answer) {
+  const auto asked_at =
+      call.has_condition() ? std::optional(ChangeLog::Clock::now()) : std::nullopt;
+  const auto take_out = [&client, deletion, call, then, asked_at, record = queue->record,
+                         id = queue->id, stored_id = queue->stored_id](QueueAnswer& answer) {
     if (!client.passes(check_deletion_answer(answer, record->vhost, record->name))) return;
     if (call.has_condition() && is_unanswered(id, answer))
       return client.fail_without_leader(record->name);
@@ -176,7 +178,7 @@ void delete_known_queue(ClientScope& client, const PermittedCommand& deletion,
       log_removal(client, "deleted", *record, messages);
       then(record->type == "stream" ? 0 : messages);  // As in RabbitMQ.
     };
-    client.requests().ask_topology(deletion.of_queue(stored_id, agreed), nullptr,
+    client.requests().ask_topology(deletion.of_queue(stored_id, agreed, asked_at), nullptr,
                                    client.later(deleted));
   };
   client.ask(queue->id, call, take_out);

@@ -161,6 +161,7 @@ void MetadataLog::handle(Event& event) {
   nodes_.connected(event.node);
   guard_.connected(event.node, event.greeting.member);
   peers_lack_nodes_ = true;
+  runs_.saw(event.node, event.greeting.incarnation, Clock::now());
   locations_.connected(event.node, event.greeting.incarnation);
   tell_version(event.node);
 }
@@ -645,8 +646,10 @@ std::optional<ChangeLog::News> MetadataLog::next() {
   std::string bytes;
   if (last_.is_snapshot) {
     fields(index);
+    runs_.saw_snapshot(Clock::now());
   } else {
     visit_origin(fields, origin);
+    runs_.saw(origin.node, origin.incarnation, Clock::now());
   }
   fields(bytes);
   StoredQueueId last_queue{};

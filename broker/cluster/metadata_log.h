@@ -27,6 +27,7 @@
 #include "broker/cluster/link_proof.h"
 #include "broker/cluster/metadata_links.h"
 #include "broker/cluster/newer_nodes.h"
+#include "broker/cluster/node_runs.h"
 #include "broker/cluster/queue_locations.h"
 #include "broker/cluster/restore_guard.h"
 #include "broker/replication/raft_group.h"
@@ -78,6 +79,9 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
     return std::exchange(declarations_, {});
   }
   NodeStates node_states() const override;
+  bool may_have_restarted(NodeNumber node, Time since) const override {
+    return node != self() && runs_.may_have_restarted(node, since);
+  }
   bool leads() const override {
     return up_to_date_ && group_ && group_->holds_lease(milliseconds());
   }
@@ -188,6 +192,7 @@ class MetadataLog final : public ChangeLog, private GroupMachine {
   std::optional<Heard> heard_;  // Makes this node current once the catalog has those entries.
 
   FailureDetector nodes_;
+  NodeRuns runs_;
   QueueLocations locations_{self(), catalog_, nodes_, links_};
   // The last entry that each connected node has reported as applied.
   std::map<NodeNumber, RaftIndex> applied_by_;

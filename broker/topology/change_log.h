@@ -74,6 +74,8 @@ class ChangeLog {
   virtual std::vector<std::pair<NodeNumber, std::string>> take_declarations() { return {}; }
 
   virtual NodeStates node_states() const { return {}; }
+  // False means that next() has returned no entry of a run of this node that began after `since`.
+  virtual bool may_have_restarted(NodeNumber /*node*/, Time /*since*/) const { return false; }
   // This node is the one that reconciles the desired state of the cluster with the actual state.
   virtual bool leads() const { return false; }
 

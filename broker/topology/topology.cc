@@ -30,6 +30,21 @@ bool has_missed_deadline(const TopologyCommand& command) {
   return deletion && deletion->deadline && ChangeLog::Clock::now() > *deletion->deadline;
 }
 
+std::optional<ProtocolError> check_agreement(const TopologyCommand& command, const Catalog& catalog,
+                                             const ChangeLog& log) {
+  const auto* deletion = std::get_if<DeleteQueue>(&command);
+  if (!deletion || !deletion->asked_at) return std::nullopt;
+  const Vhost* vhost = catalog.find_vhost(deletion->vhost);
+  const CatalogQueue* queue = vhost ? vhost->find_queue(deletion->name) : nullptr;
+  if (!queue || queue->stored_id != deletion->id || !queue->members.empty() ||
+      !log.may_have_restarted(queue->home, *deletion->asked_at)) {
+    return std::nullopt;
+  }
+  return connection_error(ReplyCode::kInternalError,
+                          queue_text(deletion->name, deletion->vhost) +
+                              " was not deleted, because its node may have restarted meanwhile");
+}
+
 }  // namespace
 
 class Topology::Thread {
@@ -582,7 +597,8 @@ TopologyAnswer Topology::Thread::execute_one(const Submitted& one) {
   if (one.valid_until && log_->position() > *one.valid_until) return {.skipped = true};
   if (has_missed_deadline(one.command)) return {.skipped = true};
   state_.act_for(one.actor);
-  TopologyAnswer answer = execute(state_, one.command);
+  TopologyAnswer answer{.error = check_agreement(one.command, state_.catalog(), *log_)};
+  if (!answer.error) answer = execute(state_, one.command);
   if (one.is_placed && !one.valid_until && remote_.has_created()) answer.existed = false;
   if (answer.error) fail_chain(one.chain.get());
   return answer;

@@ -54,6 +54,9 @@ struct DeleteQueue {
   std::optional<std::uint64_t> messages{};
   // After this time, the node proposes the deletion on no newer state, and answers `skipped`.
   std::optional<ChangeLog::Time> deadline{};
+  // When the queue was asked whether it may go, if the deletion depends on the answer. A queue
+  // without replicas forgets its answer in a restart, which therefore makes the deletion fail.
+  std::optional<ChangeLog::Time> asked_at{};
 };
 struct DeleteExclusiveQueues {
   ConnectionId owner;

@@ -84,11 +84,12 @@ PermittedCommand PermittedCommand::state_queue(DeclareQueue declaration) {
   return PermittedCommand(std::move(declaration));
 }
 
-PermittedCommand PermittedCommand::of_queue(StoredQueueId id,
-                                            std::optional<std::uint64_t> messages) const {
+PermittedCommand PermittedCommand::of_queue(StoredQueueId id, std::optional<std::uint64_t> messages,
+                                            std::optional<ChangeLog::Time> asked_at) const {
   DeleteQueue deletion = std::get<DeleteQueue>(command_);
   deletion.id = id;
   deletion.messages = messages;
+  deletion.asked_at = asked_at;
   return PermittedCommand(std::move(deletion));
 }
 

@@ -29,8 +29,9 @@ class PermittedCommand {
   // REQUIRES: the queue has QueuePurpose::kState.
   static PermittedCommand state_queue(DeclareQueue declaration);
 
-  // Narrows a DeleteQueue to the queue with this id. See DeleteQueue::messages.
-  PermittedCommand of_queue(StoredQueueId id, std::optional<std::uint64_t> messages = {}) const;
+  // Narrows a DeleteQueue to the queue with this id. See DeleteQueue for the other arguments.
+  PermittedCommand of_queue(StoredQueueId id, std::optional<std::uint64_t> messages = {},
+                            std::optional<ChangeLog::Time> asked_at = {}) const;
   TopologyCommand take() && { return std::move(command_); }
 
  private:

@@ -24,7 +24,8 @@ Reply delete_queue(Call& call) {
   const bool is_stream = queue->settings->type == QueueType::kStream;
   const DeleteCall command{call.request.flag("if-unused"),
                            call.request.flag("if-empty") && !is_stream};
-  const DeleteQueue removal{queue->record->vhost, queue->record->name, queue->stored_id};
+  DeleteQueue removal{queue->record->vhost, queue->record->name, queue->stored_id};
+  if (command.has_condition()) removal.asked_at = coney::ChangeLog::Clock::now();
   return Later([&call, id = queue->id, command, removal, text](Respond respond) {
     call.services.ask(
         id, command, [&call, id, command, removal, text, respond](QueueAnswer answer) {

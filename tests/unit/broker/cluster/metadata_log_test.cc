@@ -250,6 +250,26 @@ TEST(MetadataLog, NodeThatComesBackHasWhatItMissed) {
   }
 }
 
+TEST(MetadataLog, DeletionThatAQueueHasAgreedToFailsAfterARestartOfItsNode) {
+  Network network;
+  EXPECT_FALSE(network.at(2).run(queue("q")).error);
+  DeleteQueue deletion{"/", "q", network.at(2).shard().find_vhost("/")->find_queue("q")->stored_id};
+  const auto restart = [&network](int node) {
+    network.end(node);
+    network.begin(node);
+    network.at(node).start();
+  };
+  deletion.asked_at = ChangeLog::Clock::now();
+  restart(2);
+  EXPECT_TRUE(network.at(1).run(deletion).error);
+  EXPECT_TRUE(network.at(1).run(queue("q")).existed);
+
+  deletion.asked_at = ChangeLog::Clock::now();
+  restart(3);
+  EXPECT_FALSE(network.at(1).run(deletion).error);
+  EXPECT_FALSE(network.at(1).run(queue("q")).existed);
+}
+
 TEST(MetadataLog, NodeThatHasLostItsDiskGetsAllFromTheOthers) {
   Network network;
   network.at(1).run(queue("kept"));
