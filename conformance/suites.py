@@ -117,7 +117,7 @@ SUITES = (
           side_by_side=_scripts("alerts cluster_backups formation incidents damage guarantees membership operating "
                                 "check backups streams lost_logs lost_majority released moves mqtt_clients "
                                 "amqp10_clients stream_operators inbox search watches length_limits epochs budget "
-                                "delivery late_deletions")),
+                                "delivery late_deletions deleted_targets")),
     Suite("healthy", "findings while Celery, Spring AMQP and MassTransit's traffic go through a rolling restart",
           _scripts("recipes check"), (*INSTALL_PYTHON, *INSTALL_MAVEN, ("../java/compile", "{cache}")),
           ("requirements.txt", "pom.xml", "Shop.java", "Accounts.java", *_JAVA_PINS), NEEDS_JAVA,

@@ -40,8 +40,9 @@ inline constexpr std::uint64_t kBudgets = 9;
 inline constexpr std::uint64_t kSpreadLanes = 9;  // See cluster/spread_lane.h.
 // Queues obey groups, rates and delivery times.
 inline constexpr std::uint64_t kDeliveryRules = 9;
-inline constexpr std::uint64_t kWholeCalls = 9;    // See shard/peer_mail.h.
-inline constexpr std::uint64_t kClosedQueues = 9;  // Replicas know CloseOperation.
+inline constexpr std::uint64_t kWholeCalls = 9;  // See shard/peer_mail.h.
+// Replicas know CloseOperation, and publishers know QueueRefusal::kDeleted.
+inline constexpr std::uint64_t kClosedQueues = 9;
 // The version of this program. It must also rise with each new version of StoredMessage.
 inline constexpr std::uint64_t kCurrent = 9;
 

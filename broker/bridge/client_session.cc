@@ -51,6 +51,7 @@ void ClientSession::log_in(std::string_view arguments) {
                                                 {"connection.blocked", true},
                                                 {"authentication_failure_close", true},
                                                 {"basic.nack", true},
+                                                {"coney.nack_for_deleted_queue", true},
                                                 {"publisher_confirms", true}});
   const amqp::Table properties = with_fields({{"product", "Coney"},
                                               {"version", CONEY_VERSION},

@@ -28,6 +28,7 @@ struct ConnectionIdentity {
   bool consumer_cancel_notify = false;   // The client can be told that a consumer was cancelled.
   bool authentication_failure_close = false;
   bool connection_blocked = false;
+  bool nack_for_deleted_queue = false;  // See Router::counts_as_stored().
   std::uint16_t channel_max = 0;
   std::uint32_t frame_max = 0;  // 0: no limit
   std::uint16_t heartbeat = 0;  // seconds

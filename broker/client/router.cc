@@ -194,6 +194,7 @@ void Router::send(MessageBatch&& messages, const std::vector<QueueId>& queues) {
     committed_ += count;
     awaited_ += std::uint64_t{progress.answers} * count;
   }
+  if (queues.size() != 1) last_fanned_out_ = last_sequence();
   for (const ConfirmMail& confirm : progress.at_once) settle(confirm);
 }
 
@@ -284,18 +285,28 @@ bool Router::select_confirms() {
   return false;
 }
 
+// As in RabbitMQ, a queue that is deleted while a message is on its way confirms that message. A
+// shovel would lose it, and therefore asks for a nack. A message that may have gone to other queues
+// too gets none, because those would receive it twice.
+bool Router::counts_as_stored(const ConfirmMail& mail) const {
+  if (!mail.is_of_deleted_queue()) return mail.accepted;
+  return !client_.connection().identity().nack_for_deleted_queue ||
+         mail.first.sequence <= last_fanned_out_;
+}
+
 void Router::settle(const ConfirmMail& mail) {
   const PublishSequence end = mail.first.sequence + mail.count;
   const PublishSequence first = std::max(mail.first.sequence, before_ + 1);
   if (first >= end) return;
+  const bool is_stored = counts_as_stored(mail);
   if (uncommitted_.transactional) {
     awaited_ -= end - first;
-    has_refusal_ = has_refusal_ || !mail.accepted;
+    has_refusal_ = has_refusal_ || !is_stored;
   } else {
-    if (!mail.accepted) [[unlikely]]
+    if (!is_stored) [[unlikely]]
       output_.note_refusal(first - before_, static_cast<std::uint32_t>(end - first),
                            mail.refused_by, mail.refusal);
-    confirms_.settle(first - before_, end - before_, mail.accepted);
+    confirms_.settle(first - before_, end - before_, is_stored);
   }
 }
 

@@ -170,6 +170,7 @@ class Router {
                           PublishSequence first, bool may_share_body);
   bool tracks_confirms() const { return confirm_mode_ && !skips_confirms_; }
   bool wants_answers() const { return tracks_confirms() || uncommitted_.transactional; }
+  bool counts_as_stored(const ConfirmMail& mail) const;
   void await_confirms(std::uint32_t answers, std::uint32_t count);
   void send_to_no_queue(const MessageRef& message, Requesters requesters, bool mandatory);
   void send_direct_replies(const MessageRef& message, Requesters requesters);
@@ -186,7 +187,8 @@ class Router {
   Permitted permitted_;
   std::vector<QueueId> routed_;  // scratch
 
-  const PublishSequence before_;  // The last sequence of earlier channels.
+  const PublishSequence before_;         // The last sequence of earlier channels.
+  PublishSequence last_fanned_out_ = 0;  // The last message that went to several queues.
   // In transactions: the publishes, and the answers to come.
   PublishSequence committed_ = 0;
   std::uint64_t awaited_ = 0;

@@ -200,6 +200,7 @@ struct Peer::Posting {
     peer.write_batch(to, mail);
   }
   void operator()(ConfirmMail&& mail) {
+    if (mail.is_of_deleted_queue() && !peer.reads_deletions_) mail.accepted = true;
     const bool has_reason = !mail.accepted && mail.refused_by.valid() && peer.reads_links_;
     peer.write(to, has_reason ? PeerMail(PeerRefusal{mail}) : PeerMail(mail));
   }
@@ -628,6 +629,7 @@ void Peer::connected(const PeerLinkMail& link) {
   reads_transfers_ = links_.versions().has(node_, link_version::kTransfers);
   reads_whole_calls_ = links_.versions().has(node_, link_version::kWholeCalls);
   reads_links_ = links_.versions().has(node_, link_version::kAmqp10);
+  reads_deletions_ = links_.versions().has(node_, link_version::kClosedQueues);
   connected_ = true;
   shards_ = std::max(link.shards, 1u);
   lane_.window().share_among(shard_.server().shards.size());

@@ -122,7 +122,7 @@ class Peer {
   const NodeNumber self_, node_;
   bool connected_ = false;
   bool reads_batches_ = false, reads_pieces_ = false, reads_links_ = false,
-       reads_transfers_ = false, reads_whole_calls_ = false;
+       reads_transfers_ = false, reads_whole_calls_ = false, reads_deletions_ = false;
   unsigned shards_ = 1;
   std::uint64_t session_ = 0;  // Increases when the link is lost.
   Batches outgoing_, overtaking_;

@@ -36,8 +36,9 @@ void ShardRequests::handle_request(PublishRequestMail& mail) {
 void ShardRequests::answer(const OpenRequest& request) {
   ShardQueues& queues = shard_.queues();
   const bool is_nothing_stored = !std::ranges::contains(request.is_stored, true);
-  PublishAnswer answer{.gone = is_nothing_stored && !queues.find(request.queue) &&
-                               queues.was_deleted(request.queue)};
+  const bool is_gone = request.has_met_deletion ||
+                       (!queues.find(request.queue) && queues.was_deleted(request.queue));
+  PublishAnswer answer{.gone = is_nothing_stored && is_gone};
   for (std::uint64_t n = 0; n != request.is_stored.size(); ++n) {
     if (request.is_stored[n])
       n == answer.taken ? void(++answer.taken) : answer.also_taken.push_back(n);
@@ -55,8 +56,10 @@ void ShardRequests::handle_letter(DeadLetterMail& mail) {
   if (queues.waiting_mail().must_message_wait(queue, target))
     return queues.waiting_mail().hold_message(target, std::move(mail));
   if (queue && queue->take_dead_letter(mail)) return;
-  const bool awaits_disk = mail.must_arrive && mail.source.valid() && shard_.is_in_cluster();
-  const PublishId id{.sequence = awaits_disk ? ++last_sequence_ : 0};
+  // On a single node the target shares its log with the source, but it may be closed.
+  const bool awaits_confirm = mail.must_arrive && mail.source.valid() &&
+                              (shard_.is_in_cluster() || (queue && queue->is_being_deleted()));
+  const PublishId id{.sequence = awaits_confirm ? ++last_sequence_ : 0};
   const PublishOutcome outcome = queue ? queue->publish(std::move(mail.message), id, {}, mail.facts)
                                        : PublishOutcome::kRefused;
   if (queue && outcome == PublishOutcome::kRefused && mail.must_arrive) {
@@ -82,15 +85,8 @@ void ShardRequests::confirm(const ConfirmMail& confirm) {
     assert(!requests_.empty() && requests_.begin()->first <= sequence);
     const auto at = std::prev(requests_.upper_bound(sequence));
     at->second.is_stored.at(sequence - at->first) = confirm.accepted;
-    if (--at->second.open != 0) continue;
-    OpenRequest request = std::move(requests_.extract(at).mapped());
-    // A queue that is being retired is still found, so it would not yet count as gone.
-    const Queue* queue = shard_.queues().find(request.queue);
-    if (!confirm.accepted && queue && queue->is_being_deleted()) {
-      shard_.run_later([this, later = std::move(request)] { answer(later); });
-    } else {
-      answer(request);
-    }
+    if (confirm.is_of_deleted_queue()) at->second.has_met_deletion = true;
+    if (--at->second.open == 0) answer(requests_.extract(at).mapped());
   }
 }
 

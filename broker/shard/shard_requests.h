@@ -36,6 +36,7 @@ class ShardRequests {
     std::vector<bool> is_stored;  // For each message that the queue was given.
     std::uint32_t open = 0;
     std::function<void(PublishAnswer)> then;
+    bool has_met_deletion = false;
   };
 
   void answer(const OpenRequest& request);

@@ -92,8 +92,8 @@ void ShardRoutes::handle_publish(PublishMail& mail) {
     pace = publish_here(*queue, mail.messages, mail.id, mail.body,
                         [this](const ConfirmMail& confirm) { outbox_.post_confirm(confirm); });
   } else if (mail.id.sequence != 0) {
-    // A deleted queue confirms the messages, as if it had been deleted just after taking them.
-    outbox_.post_confirm({mail.id, mail.messages.size(), queues_.was_deleted(id)});
+    const auto why = queues_.was_deleted(id) ? QueueRefusal::kDeleted : QueueRefusal::kUnavailable;
+    outbox_.post_confirm({mail.id, mail.messages.size(), false, why, id});
   }
   if (mail.id.connection.valid())
     outbox_.add_credit(mail.id.connection, mail.messages.bytes(), pace);

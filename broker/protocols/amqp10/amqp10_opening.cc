@@ -148,6 +148,7 @@ void Amqp10Opening::take_open(const amqp10::Open& open) {
   identity_.client_properties =
       std::make_shared<const amqp::Table>(table_of_properties(open.properties));
   identity_.consumer_cancel_notify = true;
+  identity_.nack_for_deleted_queue = true;
   identity_.frame_max = config.frame_max == 0 ? kLargestFrame : config.frame_max;
   identity_.channel_max = static_cast<std::uint16_t>(
       std::min<std::uint32_t>(open.channel_max, config.amqp10.session_max - 1));

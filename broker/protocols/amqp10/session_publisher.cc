@@ -204,7 +204,9 @@ void SessionPublisher::confirm(PublishSequence last, bool multiple, bool accepte
   for (std::uint64_t at = pending_.next(multiple ? 0 : last - 1);
        at < std::min(last, pending_.end()); at = pending_.next(at + 1)) {
     const Pending pending = take_pending(at);
-    if (!accepted) {
+    if (!accepted && pending.refusal == QueueRefusal::kDeleted) {
+      send_outcome(pending.id, 1, pending.settles_second, amqp10::Released{});
+    } else if (!accepted) {
       const Amqp10Error error = refusal_of(pending);
       send_outcome(pending.id, 1, pending.settles_second,
                    amqp10::Rejected{session_.wire().on_wire(error)});

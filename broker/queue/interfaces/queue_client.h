@@ -37,6 +37,7 @@ struct ConfirmMail {
   QueueRefusal refusal = QueueRefusal::kUnavailable;
   QueueId refused_by{};
 
+  bool is_of_deleted_queue() const { return !accepted && refusal == QueueRefusal::kDeleted; }
   // Merges `next` into this confirm if it follows directly, and returns whether it did.
   bool join(const ConfirmMail& next) {
     if (first.after(count) != next.first || accepted != next.accepted) return false;

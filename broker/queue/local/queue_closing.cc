@@ -23,7 +23,7 @@ void QueueClosing::committed() {
 }
 
 void QueueClosing::on_time() {
-  if (refuses_messages()) answer_publishers(false);
+  if (refuses_messages()) answer_publishers(QueueRefusal::kUnavailable);
   if (queue_.host().uptime() >= asks_at_) ask_for_deletion();
 }
 
@@ -48,12 +48,9 @@ void QueueClosing::ask_later() {
   queue_.host().wake_queue_at_uptime(queue_.id(), asks_at_);
 }
 
-// The broker's own senders, such as shovels, would take a confirm for a stored message.
-void QueueClosing::answer_publishers(bool accepted) {
-  for (ConfirmMail& confirm : std::exchange(held_, {})) {
-    confirm.accepted = accepted && confirm.first.connection.valid();
-    queue_.host().confirm(confirm);
-  }
+void QueueClosing::answer_publishers(QueueRefusal refusal) {
+  for (const ConfirmMail& held : std::exchange(held_, {}))
+    queue_.host().confirm({held.first, held.count, false, refusal, queue_.id()});
 }
 
 }  // namespace coney

@@ -1,8 +1,7 @@
 #pragma once
 // A queue between its close and its deletion, which another node or a missing majority can delay.
-// It asks the topology until the queue is gone, and keeps publishers waiting meanwhile. They get a
-// confirm if the queue goes soon, as for any deleted queue, and otherwise a nack. Used on the
-// queue's shard.
+// It asks the topology until the queue is gone, and keeps publishers waiting meanwhile. They learn
+// of the deletion if the queue goes soon, and otherwise get a nack. Used on the queue's shard.
 
 #include <cstdint>
 #include <string_view>
@@ -25,12 +24,12 @@ class QueueClosing {
   bool refuses_messages() const;
   // Is called in place of storing a message. REQUIRES: id.sequence != 0
   PublishOutcome hold(const PublishId& id);
-  void deleted() { answer_publishers(true); }
+  void deleted() { answer_publishers(QueueRefusal::kDeleted); }
 
  private:
   void ask_for_deletion();
   void ask_later();
-  void answer_publishers(bool accepted);
+  void answer_publishers(QueueRefusal refusal);
 
   Queue& queue_;
   const std::string_view reason_;

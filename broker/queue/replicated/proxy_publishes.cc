@@ -30,12 +30,8 @@ void ProxyPublishes::send_confirms() {
   for (const ConfirmMail& confirm : std::exchange(confirms_, {})) proxy_.host().confirm(confirm);
 }
 
-// The broker's own senders keep what the queue may not have stored.
-void ProxyPublishes::confirm_all() {
-  while (!publishers_.empty()) {
-    const auto* id = std::get_if<PublishId>(&publishers_.front().value());
-    answered(first_, id && id->connection.valid());
-  }
+void ProxyPublishes::queue_deleted() {
+  while (!publishers_.empty()) answered(first_, false, QueueRefusal::kDeleted);
   send_confirms();
 }
 

@@ -27,8 +27,8 @@ class ProxyPublishes {
   void answered(Sequence sequence, bool stored, QueueRefusal refusal = QueueRefusal::kUnavailable);
   // Sends the confirms that were gathered during the turn.
   void send_confirms();
-  // A deleted queue confirms all outstanding publishes.
-  void confirm_all();
+  // Answers all outstanding publishes.
+  void queue_deleted();
 
  private:
   Queue& proxy_;

@@ -83,7 +83,7 @@ void QueueProxy::retire() {
   consumers_.cancel_all();
   calls_.fail_all();
   alarm_.unblock_all();
-  publishes_.confirm_all();
+  publishes_.queue_deleted();
   local_.retire();
 }
 

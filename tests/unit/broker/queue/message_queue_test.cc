@@ -55,14 +55,12 @@ TEST_F(MessageQueueTest, GetsThatWaitHearThatTheQueueIsGone) {
 
 constexpr PublishId kConfirmed{{ShardId{0}, 0, 1}, 1, 1};
 
-TEST_F(MessageQueueTest, AClosedQueueConfirmsAPublishOnlyWhenItIsDeleted) {
+TEST_F(MessageQueueTest, AClosedQueueAnswersAPublishOnlyWhenItIsDeleted) {
   EXPECT_TRUE(queue_.call(DeleteCall{.if_empty = true}, {}).value().delete_now);
   EXPECT_EQ(queue_.publish(queue_message("a"), kConfirmed, {}, {}), PublishOutcome::kLater);
   EXPECT_TRUE(host_.confirms.empty());
-  queue_.publish(queue_message("of a shovel"), {.sequence = 1}, {}, {});
   queue_.retire();
-  EXPECT_TRUE(host_.confirms.at(0).accepted);
-  EXPECT_FALSE(host_.confirms.at(1).accepted);
+  EXPECT_TRUE(host_.confirms.at(0).is_of_deleted_queue());
 }
 
 TEST_F(MessageQueueTest, AClosedQueueAsksForItsOverdueDeletionAndRefusesMessages) {
@@ -72,6 +70,7 @@ TEST_F(MessageQueueTest, AClosedQueueAsksForItsOverdueDeletionAndRefusesMessages
   queue_.on_time();
   EXPECT_EQ(host_.deletions, 1);
   EXPECT_FALSE(host_.confirms.at(0).accepted);
+  EXPECT_EQ(host_.confirms.at(0).refusal, QueueRefusal::kUnavailable);
   EXPECT_EQ(queue_.publish(queue_message("b"), kConfirmed.after(1), {}, {}),
             PublishOutcome::kRefused);
 }

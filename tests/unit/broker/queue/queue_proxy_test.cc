@@ -306,16 +306,14 @@ TEST_F(QueueProxyTest, AQueueWhoseDeletionHasFailedKeepsWhatItConfirms) {
   EXPECT_EQ(ask(3, CountCall{}).messages, 1U);
 }
 
-TEST_F(QueueProxyTest, AClosedQueueConfirmsAPublishOnlyWhenItIsDeleted) {
+TEST_F(QueueProxyTest, AClosedQueueAnswersAPublishOnlyWhenItIsDeleted) {
   EXPECT_TRUE(ask(2, DeleteCall{.if_empty = true}).delete_now);
   publish(3, "a");
   wait(1500);
   EXPECT_TRUE(node(3).host.confirms.empty());
   EXPECT_NE(node(1).host.deletions, 0);
-  node(3).queue->publish(queue_message("of a shovel"), {.sequence = 1}, {}, {});
   node(3).queue->retire();
-  EXPECT_EQ(node(3).host.confirms.size(), 2U);
-  EXPECT_EQ(confirmed(3), 1U);
+  EXPECT_TRUE(node(3).host.confirms.at(0).is_of_deleted_queue());
 }
 
 TEST_F(QueueProxyTest, TheNextLeaderOfAClosedQueueRefusesMessagesOnceTheDeletionIsOverdue) {
