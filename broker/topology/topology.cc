@@ -41,8 +41,8 @@ std::optional<ProtocolError> check_agreement(const TopologyCommand& command, con
     return std::nullopt;
   }
   return connection_error(ReplyCode::kInternalError,
-                          queue_text(deletion->name, deletion->vhost) +
-                              " was not deleted, because its node may have restarted meanwhile");
+                          "the deletion of " + queue_text(deletion->name, deletion->vhost) +
+                              " has failed, because its node may have restarted meanwhile");
 }
 
 }  // namespace
