@@ -1,6 +1,7 @@
 // Guarantees 3, 8 and 9: consumers whose node, link or leader is slow or gone.
 
 #include "tests/sim/cluster/activities/unused_queue.h"
+#include "tests/sim/cluster/shortages/closed_queues.h"
 #include "tests/sim/cluster/shortages/stage.h"
 
 namespace coney::sim::cluster {
@@ -94,6 +95,8 @@ void lose_leader_with_first_consumer(World& world, Dice& dice) {
 }
 
 void return_to_unused_queues(World& world, Dice& dice) {
+  delete_destination_of_shovel(world, dice);
+  for (int n = 0; n != 3; ++n) restart_closed_queue(world, dice);
   for (int n = 0; n != 6; ++n) return_to_unused_queue(world, dice);
 }
 
