@@ -1,4 +1,4 @@
-"""A shovel or an at-least-once dead letter loses no message when its target is deleted on condition that it is empty."""
+"""A shovel or an at-least-once dead letter loses no message when its target is deleted with if-empty."""
 
 import contextlib
 import functools
