@@ -200,7 +200,7 @@ TEST_F(ReplicatedQueueTest, PublishersHearOfAQueueThatIsGone) {
   publish("a");
   queue_.retire();
   ASSERT_EQ(host_.confirms.size(), 1U);
-  EXPECT_TRUE(host_.confirms[0].accepted);
+  EXPECT_TRUE(host_.confirms[0].is_of_deleted_queue());
 }
 
 }  // namespace
