@@ -43,6 +43,21 @@ def _sort_cancellations(answers):
         answers[at] = cancel
 
 
+def is_order_of_requeue(steps, one, other):
+    """Coney restores the order of all messages that one step requeues. RabbitMQ requeues those of each consumer, and
+    those of basic.get, in turn, and may deliver in between. The programs cannot be compared after that."""
+    last = steps[-1]
+    if last.method not in ("basic.recover", "basic.nack", "tx.commit"):
+        return False
+    holders = {step.fields.get("consumer_tag") for step in steps if step.method in ("basic.get", "basic.consume")
+               and (step.connection, step.channel) == (last.connection, last.channel)}
+
+    def without_redeliveries(answers):
+        return [None if answer.get("redelivered") else answer for answer in answers]
+
+    return len(holders) > 1 and without_redeliveries(one) == without_redeliveries(other)
+
+
 def comparable(answers, kinds):
     _sort_cancellations(answers)
     for those, _, take_out in DIFFERENCES:

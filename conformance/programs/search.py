@@ -4,7 +4,7 @@ import concurrent.futures
 
 from conformance.tap import Check
 
-from .differences import comparable
+from .differences import comparable, is_order_of_requeue
 from .player import play
 from .program import program
 
@@ -36,8 +36,8 @@ def shortest(found, differs):
 def run(targets, seeds):
     """Yields a Check for each program."""
     def differs(steps):  # twice, and with more patience: a broker may not have been at rest
-        found = first_difference(targets, steps, 0)
-        return found and first_difference(targets, steps, 0.01)
+        found = first_difference(targets, steps, 0) and first_difference(targets, steps, 0.01)
+        return None if not found or is_order_of_requeue(*found) else found
 
     for seed in seeds:
         name = f"program {seed} is answered as by {targets[1].title}"
