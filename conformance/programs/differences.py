@@ -55,7 +55,8 @@ def is_order_of_requeue(steps, one, other):
     def without_redeliveries(answers):
         return [None if answer.get("redelivered") else answer for answer in answers]
 
-    return len(holders) > 1 and without_redeliveries(one) == without_redeliveries(other)
+    is_reordered = [answer.get("body") for answer in one] != [answer.get("body") for answer in other]
+    return len(holders) > 1 and is_reordered and without_redeliveries(one) == without_redeliveries(other)
 
 
 def comparable(answers, kinds):
