@@ -3,7 +3,7 @@
 import unittest
 
 from .programs.program import program
-from .programs.search import shortest
+from .programs.search import lasting_difference, shortest
 from .scoreboard import Scoreboard
 from .scoreboard_page import clients
 from .tap import Check
@@ -63,6 +63,13 @@ class RandomPrograms(unittest.TestCase):
     def test_a_seed_gives_the_same_program_again(self):
         self.assertEqual(program(7), program(7))
         self.assertNotEqual(program(7), program(8))
+
+    def test_a_difference_counts_only_if_no_pause_ends_it(self):
+        def at_rest_after(seconds):
+            return lambda steps, pause: (steps[:2], "one", "other") if pause < seconds else None
+
+        self.assertIsNone(lasting_difference(at_rest_after(0.3), [1, 2, 3]))
+        self.assertEqual(lasting_difference(at_rest_after(60), [1, 2, 3]), ([1, 2], "one", "other"))
 
     def test_only_the_steps_that_matter_are_left(self):
         def differs(steps):

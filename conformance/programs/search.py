@@ -1,12 +1,15 @@
 """Plays the same random programs against two brokers, and shortens those that they answer differently."""
 
 import concurrent.futures
+import functools
 
 from conformance.tap import Check
 
 from .differences import comparable, is_order_of_requeue
 from .player import play
 from .program import program
+
+PAUSES = (0, 0.02, 0.1, 0.4)  # Seconds. On a busy machine, work that no answer waits for can take long.
 
 
 def first_difference(targets, steps, pause):
@@ -19,6 +22,17 @@ def first_difference(targets, steps, pause):
         if one != other:
             return steps[:count], one, other
     return None
+
+
+def lasting_difference(compare, steps):
+    """A difference counts if it stays when the player waits longer for the brokers to come to rest. `compare` takes
+    the steps and a pause, and answers as first_difference()."""
+    for pause in PAUSES:
+        if not (found := compare(steps, pause)):
+            return None
+        if pause:
+            steps = found[0]
+    return found
 
 
 def shortest(found, differs):
@@ -35,8 +49,8 @@ def shortest(found, differs):
 
 def run(targets, seeds):
     """Yields a Check for each program."""
-    def differs(steps):  # twice, and with more patience: a broker may not have been at rest
-        found = first_difference(targets, steps, 0) and first_difference(targets, steps, 0.01)
+    def differs(steps):
+        found = lasting_difference(functools.partial(first_difference, targets), steps)
         return None if not found or is_order_of_requeue(*found) else found
 
     for seed in seeds:

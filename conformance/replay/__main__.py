@@ -20,7 +20,7 @@ def arguments(argv):
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("files", nargs="*", metavar="FILE", help=", ".join(recordings.NAMES))
     parser.add_argument("--only", default="", metavar="REGEX", help="cases whose id matches")
-    parser.add_argument("--verbose", action="store_true", help="each case; of failures what came")
+    parser.add_argument("--verbose", action="store_true", help="names the cases that pass, too")
     parser.add_argument("--workers", type=int, default=6, help="brokers at once (6)")
     parser.add_argument("--uri", help="a running broker, loaded with the definitions")
     parser.add_argument("--management-port", type=int, help="its management API, for cases that use it")

@@ -5,6 +5,7 @@ passed without more; when events are missing it waits much longer than a broker 
 the grace shows in a later step, and the last step of a case waits long enough for it: late surplus is never lost.
 """
 
+import contextlib
 import time
 
 from conformance.waiting import SLOWDOWN
@@ -31,6 +32,10 @@ def _is(name):
                           or "tcp" in event or "raw" in event)
 
 
+def _is_fetched_dead_letter(event):
+    return event.get("m") == "basic.get-ok" and "x-death" in event.get("props", {}).get("headers", {})
+
+
 class Player:
     """One case. REQUIRES: close() at the end; perform() in the order of the recording."""
 
@@ -46,11 +51,23 @@ class Player:
     def perform(self, step, last=False):
         """Plays the step's action; returns what came back as {"got": [...], "also": [...]}."""
         grace = LAST_GRACE if last else GRACE
+        if letter := next(filter(_is_fetched_dead_letter, step["got"]), None):
+            self._await_messages(step["do"]["args"]["queue"], letter["args"]["message_count"] + 1)
         got = normal(self._act(step["do"], step["got"], grace))
         also = self._others(step["do"].get("conn", "A"), step.get("also", []), grace)
         return {"got": got, "also": also}
 
     # Reading
+
+    def _await_messages(self, queue, count):
+        """No answer says when a dead letter has reached its queue, so another connection watches that queue."""
+        declare = {"op": "method", "method": "queue.declare", "args": {"queue": queue, "passive": True}}
+        end = time.monotonic() + MISSING * SLOWDOWN
+        with contextlib.closing(Player(self.target, {"vhost": self.vhost})) as observer:
+            while time.monotonic() < end:
+                events = observer._act(declare, [{"m": "queue.declare-ok"}], GRACE)
+                if not events or events[0].get("args", {}).get("message_count", count) >= count:
+                    return
 
     def _read(self, connection, wanted, need=None, grace=GRACE, limit=MISSING):
         """Events until `need` has been met and `wanted` events are there, then until silence."""

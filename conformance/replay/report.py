@@ -30,7 +30,7 @@ class Report:
             print(f"{verdict.kind}  {name}: {verdict.case}{reason}", flush=True)
 
     def _show(self, verdict):
-        if not self.verbose or verdict.do is None:
+        if verdict.do is None:
             return
         for title, value in (("do", verdict.do), ("want", verdict.want), ("got", verdict.got)):
             print(f"    {title:5}{json.dumps(value, ensure_ascii=False)}")

@@ -18,7 +18,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
 from conformance import targets
 from conformance.checks import SEED, check, expect, run_all
 from conformance.programs.program import QUEUES, Author, Step, program
-from conformance.programs.search import first_difference, shortest
+from conformance.programs.search import first_difference, lasting_difference, shortest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 NEVER = 900_000  # Milliseconds. The two brokers would not reach a shorter time at the same step.
@@ -116,17 +116,11 @@ def is_answered_alike(brokers: Any, kind: str, seed: int) -> None:
     for broker in (brokers.one, brokers.three):
         broker.http("PUT", "policies", "/", "sameness", body=policy)
 
-    # A difference counts if it stays when the player waits longer for the brokers to come to rest.
-    def differs(steps: list[Step]) -> Any:
-        found = None
-        for pause in (0, 0.02, 0.1):
-            brokers.three.start_with(seed)
-            if not (found := first_difference((brokers.one, brokers.three), steps, pause)):
-                return None
-            if pause:
-                steps = found[0]
-        return found
+    def compare(steps: list[Step], pause: float) -> Any:
+        brokers.three.start_with(seed)
+        return first_difference((brokers.one, brokers.three), steps, pause)
 
+    differs = functools.partial(lasting_difference, compare)
     if found := differs([with_settings(step, author, kind) for step in program(seed)]):
         steps, one, three = shortest(found, differs)
         lines = [f"policy: {definition}", *map(str, steps), f"one node: {one}", f"three nodes: {three}"]
