@@ -5,7 +5,12 @@ unread_by() { # unread_by PHASE
   case $1 in
     format | lint | lint-all | types | layers) ;;
     build* | release | unit | integration | simulator* | asan | tsan | fuzz) echo conformance mgmt-ui/web/test ;;
-    *) echo tests/{unit,property,integration,fuzz,sim,lint,layers} ;;
+    *)
+      echo tests/{unit,property,integration,fuzz,sim,lint,layers}
+      [[ $1 =~ ^(browser|dashboard)$ ]] || echo mgmt-ui/web/test
+      [[ ! $1 =~ ^(peers|streams|mqtt-all|clients|amqp10|stomp-all|sameness|guards|dashboard)$ ]] || echo conformance/nodes
+      [ "$1" = pods ] || echo conformance/pods
+      ;;
   esac
 }
 
