@@ -26,10 +26,13 @@ void ClientRequests::ask_direct_reply(const DirectReplyAddress& address,
                 }});
 }
 
-void ClientRequests::pause(std::chrono::milliseconds time, std::function<void()> then) {
-  awaited_.add({{}, [then = std::move(then)](QueueAnswer&) { then(); }});
+void ClientRequests::pause(std::chrono::milliseconds time, std::function<void()> then,
+                           ChannelNumber channel) {
+  awaited_.add({{}, [then = std::move(then)](QueueAnswer&) { then(); }, channel});
   Shard& shard = connection_.shard();
-  shard.run_after(time, [&shard, id = connection_.id()] { shard.answer({id}, {}, {}); });
+  shard.run_after(time, [&shard, id = connection_.id(), channel] {
+    shard.answer({.connection = id, .channel = channel}, {}, {});
+  });
 }
 
 Suspend ClientRequests::suspension() {

@@ -66,14 +66,16 @@ const CatalogQueue* ClientScope::find_readable_queue(std::string_view name) {
 }
 
 // A lost link answers calls before the catalog shows that the queue's node is down.
+bool ClientScope::is_out_of_reach(const CatalogQueue& queue) {
+  const PeerLinks* links = shard().server().cluster.links;
+  if (!links) return false;
+  const NodeNumber node = node_of(queue.id.shard);
+  return !queue.id.valid() || (node != NodeNumber{} && !links->is_connected(node));
+}
+
 void ClientScope::fail_without_queue(std::string_view name) {
   const CatalogQueue* queue = vhost().find_queue(name);
-  const PeerLinks* links = shard().server().cluster.links;
-  if (queue && links) {
-    const NodeNumber node = node_of(queue->id.shard);
-    if (!queue->id.valid() || (node != NodeNumber{} && !links->is_connected(node)))
-      return fail_without_home(*queue);
-  }
+  if (queue && is_out_of_reach(*queue)) return fail_without_home(*queue);
   fail(channel_error(ReplyCode::kNotFound, "no " + queue_text(name, vhost_name()),
                      ErrorKind::kNoQueue));
 }

@@ -67,6 +67,9 @@ class ClientScope final : public Requester {
   bool closing() const { return closing_; }
   void set_closing() { closing_ = true; }
 
+  // The queue runs on no node, or on one to which this node has no link.
+  bool is_out_of_reach(const CatalogQueue& queue);
+
   // ---- lookups; they tell the client and return null if they fail ----
   // A queue that is exclusive to another connection, or cannot be reached, is refused.
   const CatalogQueue* find_queue(std::string_view name);

@@ -93,6 +93,18 @@ TEST_F(Lifetime, AutoDeleteQueueThatIsGoingCanBeDeclaredAgain) {
   }
 }
 
+TEST_F(Lifetime, QueueThatIsReportedMissingCanBeDeclaredWithOtherFlags) {
+  LocalBroker broker(directory_ / "data");
+  Client owner(broker.port());
+  for (int n = 0; n != 20; ++n) {
+    const std::string name = "q" + std::to_string(n);
+    owner.declare(name, {.durable = true, .auto_delete = true});
+    Client(broker.port()).consume(name, "c");
+    ASSERT_TRUE(goes(owner, name)) << name;
+    ASSERT_NO_THROW(owner.declare(name, {.durable = true})) << name;
+  }
+}
+
 // The cancel is on its way to the queue, or its answer on its way back, when the connection ends.
 TEST_F(Lifetime, AutoDeleteQueueGoesWhenTheConnectionDropsBehindItsCancel) {
   LocalBroker broker(directory_ / "data");

@@ -22,6 +22,14 @@ bool is_stored_in(Client& client, const std::string& queue) {
   return *is_confirmed && !is_returned;
 }
 
+bool is_declared(Client& client, const std::string& queue) try {
+  client.call<amqp::QueueDeclareOk>(amqp::QueueDeclare{.queue = queue, .passive = true});
+  return true;
+} catch (const Closed& closed) {
+  if (closed.code != 404) throw;
+  return false;
+}
+
 }  // namespace
 
 void delete_destination_of_shovel(World& world, Dice& dice) {
@@ -90,6 +98,29 @@ void restart_closed_queue(World& world, Dice& dice) {
         is_stored) {
       violate(2, "{} was deleted with a message that it had confirmed after a restart", name);
     }
+  });
+}
+
+void replace_closed_queue(World& world, Dice& dice) {
+  const std::string name = fresh_name(dice, "replaced");
+  if (dice.one_in(2))
+    apply_policy(pick(dice, world.nodes), name, {{"ha-mode", amqp::Value::text("all")}});
+  with_client(pick(dice, world.nodes), [&](Client& consumer) {
+    consumer.call<amqp::QueueDeclareOk>(
+        amqp::QueueDeclare{.queue = name, .durable = true, .auto_delete = true});
+    consumer.call<amqp::BasicConsumeOk>(amqp::BasicConsume{.queue = name, .consumer_tag = "c"});
+    consumer.serve(now() + 1s);
+    with_client(pick(dice, world.nodes), [&](Client& successor) {
+      consumer.send(amqp::BasicCancel{"c", true});
+      consumer.serve(now() + 1ms);
+      const Time limit = now() + 30s;
+      while (is_declared(successor, name)) {
+        if (now() > limit) violate(7, "{} stays without a consumer", name);
+      }
+      successor.call<amqp::ChannelOpenOk>(amqp::ChannelOpen{});
+      declare_durable(successor, name);
+      successor.call<amqp::QueueDeleteOk>(amqp::QueueDelete{.queue = name});
+    });
   });
 }
 

@@ -1,5 +1,6 @@
 #pragma once
-// Guarantee 2: the deletion of a queue on condition that it is empty costs no message.
+// Queues that have closed and await their deletion. By guarantee 2, a deletion on condition that
+// the queue is empty costs no message.
 
 #include "tests/sim/cluster/world.h"
 
@@ -9,5 +10,7 @@ namespace coney::sim::cluster {
 void delete_destination_of_shovel(World& world, Dice& dice);
 // A queue without replicas agrees to a deletion at a node with a slow disk, and then restarts.
 void restart_closed_queue(World& world, Dice& dice);
+// A client declares an auto-delete queue with other flags as soon as it is told that it is missing.
+void replace_closed_queue(World& world, Dice& dice);
 
 }  // namespace coney::sim::cluster

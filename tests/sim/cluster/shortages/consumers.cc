@@ -95,6 +95,7 @@ void lose_leader_with_first_consumer(World& world, Dice& dice) {
 }
 
 void return_to_unused_queues(World& world, Dice& dice) {
+  for (int n = 0; n != 4; ++n) replace_closed_queue(world, dice);
   delete_destination_of_shovel(world, dice);
   for (int n = 0; n != 3; ++n) restart_closed_queue(world, dice);
   for (int n = 0; n != 6; ++n) return_to_unused_queue(world, dice);
