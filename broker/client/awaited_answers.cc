@@ -7,10 +7,10 @@
 namespace coney {
 
 // Many channels may ask the same slow queue. Only the first one holds up the connection.
-void AwaitedAnswers::add(Request request) {
+void AwaitedAnswers::add(Request request, bool is_slow) {
   const ChannelNumber channel = request.channel;
   assert(channel != 0 || !request.may_suspend);
-  if (request.may_suspend && has_suspended()) {
+  if (may_suspend_ && request.may_suspend && (is_slow || has_suspended())) {
     request.has_seen_tick = true;
     suspended_.emplace(channel, std::move(request));
   } else {
@@ -35,7 +35,7 @@ bool AwaitedAnswers::tick() {
   const std::size_t before = suspended_.size();
   for (Request& request : std::exchange(blocking_, {})) {
     const ChannelNumber channel = request.channel;
-    if (request.may_suspend && std::exchange(request.has_seen_tick, true)) {
+    if (may_suspend_ && request.may_suspend && std::exchange(request.has_seen_tick, true)) {
       suspended_.emplace(channel, std::move(request));
     } else {
       blocking_.push_back(std::move(request));
@@ -51,7 +51,7 @@ void AwaitedAnswers::block_until_tick() {
 
 void AwaitedAnswers::block_until_answered() {
   block_until_tick();
-  for (Request& request : blocking_) request.may_suspend = false;
+  may_suspend_ = false;
 }
 
 }  // namespace coney

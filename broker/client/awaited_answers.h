@@ -24,7 +24,8 @@ class AwaitedAnswers {
     bool has_seen_tick = false;
   };
 
-  void add(Request request);
+  // The channel of a request that `is_slow` is suspended at once, if it may be.
+  void add(Request request, bool is_slow = false);
   // Removes the channel's oldest request to the queue. Returns null if there is none.
   Then take(ChannelNumber channel, QueueId queue);
 
@@ -37,11 +38,13 @@ class AwaitedAnswers {
   bool tick();
   // The whole connection waits for the present requests.
   void block_until_tick();
+  // The same for good, and also for the requests that their answers lead to.
   void block_until_answered();
 
  private:
   std::vector<Request> blocking_;
   std::multimap<ChannelNumber, Request> suspended_;
+  bool may_suspend_ = true;
 };
 
 }  // namespace coney

@@ -26,9 +26,14 @@ void ClientRequests::ask_direct_reply(const DirectReplyAddress& address,
                 }});
 }
 
-void ClientRequests::pause(std::chrono::milliseconds time, std::function<void()> then,
-                           ChannelNumber channel) {
-  awaited_.add({{}, [then = std::move(then)](QueueAnswer&) { then(); }, channel});
+void ClientRequests::pause(std::chrono::milliseconds time, std::function<void()> then) {
+  pause_channel(0, time, std::move(then));
+}
+
+void ClientRequests::pause_channel(ChannelNumber channel, std::chrono::milliseconds time,
+                                   std::function<void()> then) {
+  awaited_.add({{}, [then = std::move(then)](QueueAnswer&) { then(); }, channel, channel != 0},
+               true);
   Shard& shard = connection_.shard();
   shard.run_after(time, [&shard, id = connection_.id(), channel] {
     shard.answer({.connection = id, .channel = channel}, {}, {});

@@ -43,8 +43,10 @@ class ClientRequests {
   // The same for an answer that is on its way already.
   void await_answer(QueueId queue, QueueThen then) { awaited_.add({queue, std::move(then)}); }
   void ask_direct_reply(const DirectReplyAddress& address, std::function<void(bool)> then);
-  // A channel that may have been suspended names itself, because another one may be waiting too.
-  void pause(std::chrono::milliseconds time, std::function<void()> then, ChannelNumber channel = 0);
+  void pause(std::chrono::milliseconds time, std::function<void()> then);
+  // The same, but only this channel waits. Channel 0 stands for the whole connection.
+  void pause_channel(ChannelNumber channel, std::chrono::milliseconds time,
+                     std::function<void()> then);
   // For questions to a login backend.
   Suspend suspension();
   // The answer is whether the transaction is on disk.

@@ -80,6 +80,21 @@ void ClientScope::fail_without_queue(std::string_view name) {
                      ErrorKind::kNoQueue));
 }
 
+void ClientScope::fail_once_deleted(const std::string& name, QueueId closed) {
+  await_deletion(name, closed, shard().now() + std::chrono::seconds(1));
+}
+
+// The request does not wait behind further commands, whose answers would come first.
+void ClientScope::await_deletion(const std::string& name, QueueId closed,
+                                 Shard::Clock::time_point until) {
+  const CatalogQueue* queue = vhost().find_queue(name);
+  const bool is_going = queue && queue->id == closed && !is_out_of_reach(*queue);
+  if (!is_going || has_commands() || shard().now() >= until) return fail_without_queue(name);
+  requests().pause_channel(
+      number_, std::chrono::milliseconds(10),
+      later([this, name, closed, until] { await_deletion(name, closed, until); }));
+}
+
 void ClientScope::fail_without_leader(std::string_view queue) {
   fail(channel_error(
       ReplyCode::kNotFound,

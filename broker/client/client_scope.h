@@ -67,15 +67,15 @@ class ClientScope final : public Requester {
   bool closing() const { return closing_; }
   void set_closing() { closing_ = true; }
 
-  // The queue runs on no node, or on one to which this node has no link.
-  bool is_out_of_reach(const CatalogQueue& queue);
-
   // ---- lookups; they tell the client and return null if they fail ----
   // A queue that is exclusive to another connection, or cannot be reached, is refused.
   const CatalogQueue* find_queue(std::string_view name);
   // The same of a queue that the client must have the permission to read.
   const CatalogQueue* find_readable_queue(std::string_view name);
   void fail_without_queue(std::string_view name);
+  // For a queue that has answered that it is gone. The error waits up to a second for the catalog
+  // to agree, because the client may then declare the name with other arguments.
+  void fail_once_deleted(const std::string& name, QueueId closed);
   // These fail the request and return false if the node cannot spare the memory.
   bool keep(TransactionShare& transaction, std::size_t bytes);
   bool keep(const amqp::Table& arguments);
@@ -119,6 +119,9 @@ class ClientScope final : public Requester {
                            std::function<void()> then);
 
  private:
+  bool is_out_of_reach(const CatalogQueue& queue);
+  void await_deletion(const std::string& name, QueueId closed, Shard::Clock::time_point until);
+
   ClientConnection& connection_;
   const ChannelNumber number_;
   ChannelRights rights_{connection_};

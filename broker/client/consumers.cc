@@ -191,9 +191,10 @@ void Consumers::subscribed(Consumer& consumer, QueueStatus status, const Subscri
                            const std::shared_ptr<const ConsumerFacts>& facts) {
   if (status != QueueStatus::kOk) {
     const std::string name = consumer.queue_name;
+    const QueueId queue = consumer.queue;
     remove(consumer.number);
     if (status == QueueStatus::kNoLeader) return client_.fail_without_leader(name);
-    if (status != QueueStatus::kExclusiveUse) return client_.fail_without_queue(name);
+    if (status != QueueStatus::kExclusiveUse) return client_.fail_once_deleted(name, queue);
     return client_.fail(channel_error(
         ReplyCode::kAccessRefused, queue_text(name, client_.vhost_name()) + " in exclusive use"));
   }

@@ -26,53 +26,29 @@ void count_queue(ClientScope& client, const std::string& name, const ThenCounted
   if (!client.vhost().find_queue(name) && instead()) return;
   const CatalogQueue* queue = client.find_queue(name);
   if (!queue) return;
-  client.ask(queue->id, CountCall{}, [&client, name, then, instead](QueueAnswer& answer) {
-    if (answer.status == QueueStatus::kNoLeader) return client.fail_without_leader(name);
-    if (answer.status != QueueStatus::kGone) return then({name, answer.messages, answer.consumers});
-    if (!instead()) client.fail_without_queue(name);
-  });
-}
-
-// A queue is *on its way out* when it has closed, as after its last consumer, but still has its
-// record. A request waits for its end in short pauses, which hold up the whole connection.
-void await_deletion(ClientScope& client, std::function<void()> look_again) {
-  client.requests().pause(std::chrono::milliseconds(10), client.later(std::move(look_again)),
-                          client.channel());
-}
-
-// A request does not wait behind further commands, whose answers would come first.
-bool may_await_deletion(ClientScope& client, std::uint64_t until_uptime) {
-  return client.shard().uptime() <= until_uptime && !client.has_commands();
-}
-
-// Says that a queue is missing only when its record is gone, because the client may then declare
-// the name with other arguments.
-void answer_passive_declare(ClientScope& client, const std::string& name, const ThenCounted& then,
-                            std::uint64_t since) {
-  constexpr std::uint64_t kUntilDeleted = 1'000;  // milliseconds
-  count_queue(client, name, then, [&client, name, then, since] {
-    const CatalogQueue* queue = client.vhost().find_queue(name);
-    if (!queue || client.is_out_of_reach(*queue)) return false;
-    if (!may_await_deletion(client, since + kUntilDeleted)) return false;
-    await_deletion(client, [&client, name, then, since] {
-      answer_passive_declare(client, name, then, since);
-    });
-    return true;
-  });
+  client.ask(queue->id, CountCall{},
+             [&client, name, id = queue->id, then, instead](QueueAnswer& answer) {
+               if (answer.status == QueueStatus::kNoLeader) return client.fail_without_leader(name);
+               if (answer.status != QueueStatus::kGone)
+                 return then({name, answer.messages, answer.consumers});
+               if (!instead()) client.fail_once_deleted(name, id);
+             });
 }
 
 // `since` is set for a declare that is tried again; see answer_redeclared().
 void create_queue(ClientScope& client, QueueRecord record, ThenCounted then,
                   std::optional<std::uint64_t> since = std::nullopt);
 
-// Answers a declare that was made at the uptime() `since`. A queue that is on its way out is made
-// anew.
+// Answers a declare that was made at the uptime() `since`. A queue that is on its way out, as after
+// its last consumer, is made anew. That is not done behind further commands, whose answers would
+// come first.
 void answer_redeclared(ClientScope& client, QueueRecord record, const ThenCounted& then,
                        std::uint64_t since) {
   constexpr std::uint64_t kUntilDeleted = 5'000;  // milliseconds
   const auto kept = std::make_shared<const QueueRecord>(std::move(record));
   count_queue(client, kept->name, then, [&client, kept, then, since] {
-    if (!may_await_deletion(client, since + kUntilDeleted)) return false;
+    const bool is_late = client.shard().uptime() > since + kUntilDeleted;
+    if (is_late || client.has_commands()) return false;
     if (kept->name.starts_with(kReservedPrefix)) return false;  // Only the broker gives such names.
     client.authorise([&client, kept, then, since] {
       QueueRecord anew = *kept;
@@ -95,9 +71,10 @@ void create_queue(ClientScope& client, QueueRecord record, ThenCounted then,
     if (!existed) return then({record.name});
     if (!since) return answer_redeclared(client, record, then, client.shard().uptime());
     // The queue may stay for seconds, if its node cannot be reached.
-    await_deletion(client, [&client, record, then, since] {
-      answer_redeclared(client, record, then, *since);
-    });
+    client.requests().pause(std::chrono::milliseconds(10),
+                            client.later([&client, record, then, since] {
+                              answer_redeclared(client, record, then, *since);
+                            }));
   });
 }
 
@@ -157,7 +134,7 @@ bool declare_queue_passively(ClientScope& client, const std::string& name,
   if (client.requests().put_off() || !client.passes(check_any_access(client, question)) ||
       !client.find_queue(name))
     return false;
-  if (then) answer_passive_declare(client, name, then, client.shard().uptime());
+  if (then) count_queue(client, name, then, [] { return false; });
   return true;
 }
 

@@ -98,5 +98,14 @@ TEST_F(SuspendedChannel, PublishesItsHeldMessagesAfterTheEndOfTheStream) {
   EXPECT_TRUE(becomes_true([&] { return other.counts("quick").messages == 1; }));
 }
 
+TEST_F(SuspendedChannel, WaitsAloneForTheDeletionOfAClosedQueue) {
+  let_go();
+  EXPECT_FALSE(client_->await_got(1));
+  ask_queue(server_, slow_, DeleteCall{.if_unused = true});
+  client_->send_declare(1, "slow", {.passive = true});
+  EXPECT_EQ(count_on_channel_2("quick"), 0U);
+  EXPECT_THROW(client_->await_declared(1, "slow"), ClosedByBroker);
+}
+
 }  // namespace
 }  // namespace coney::test
