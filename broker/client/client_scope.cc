@@ -80,21 +80,6 @@ void ClientScope::fail_without_queue(std::string_view name) {
                      ErrorKind::kNoQueue));
 }
 
-void ClientScope::fail_once_deleted(const std::string& name, QueueId closed) {
-  await_deletion(name, closed, shard().now() + std::chrono::seconds(1));
-}
-
-// The request does not wait behind further commands, whose answers would come first.
-void ClientScope::await_deletion(const std::string& name, QueueId closed,
-                                 Shard::Clock::time_point until) {
-  const CatalogQueue* queue = vhost().find_queue(name);
-  const bool is_going = queue && queue->id == closed && !is_out_of_reach(*queue);
-  if (!is_going || has_commands() || shard().now() >= until) return fail_without_queue(name);
-  requests().pause_channel(
-      number_, std::chrono::milliseconds(10),
-      later([this, name, closed, until] { await_deletion(name, closed, until); }));
-}
-
 void ClientScope::fail_without_leader(std::string_view queue) {
   fail(channel_error(
       ReplyCode::kNotFound,
@@ -136,7 +121,31 @@ bool ClientScope::keep(const amqp::Table& arguments) {
   return false;
 }
 
-// ---- the topology ----
+// ---- waiting for queues and the topology ----
+
+void ClientScope::ask_named(std::string name, QueueId queue, QueueCall call,
+                            ClientRequests::QueueThen then) {
+  ask(queue, std::move(call),
+      [this, name = std::move(name), queue, then = std::move(then)](QueueAnswer& answer) {
+        if (answer.status != QueueStatus::kGone) return then(answer);
+        await_deletion(name, queue, shard().now() + std::chrono::seconds(1), then);
+      });
+}
+
+// The request does not wait behind further commands, whose answers would come first.
+void ClientScope::await_deletion(const std::string& name, QueueId closed,
+                                 Shard::Clock::time_point until,
+                                 const ClientRequests::QueueThen& then) {
+  const CatalogQueue* queue = vhost().find_queue(name);
+  const bool is_going = queue && queue->id == closed && !is_out_of_reach(*queue);
+  if (!is_going || has_commands() || shard().now() >= until) {
+    QueueAnswer gone{.status = QueueStatus::kGone};
+    return then(gone);
+  }
+  requests().pause_channel(
+      number_, std::chrono::milliseconds(10),
+      later([this, name, closed, until, then] { await_deletion(name, closed, until, then); }));
+}
 
 std::optional<PermittedCommand> ClientScope::permit(TopologyCommand command) {
   const auto fits = [&]<typename Command>(const Command& each) {

@@ -73,9 +73,6 @@ class ClientScope final : public Requester {
   // The same of a queue that the client must have the permission to read.
   const CatalogQueue* find_readable_queue(std::string_view name);
   void fail_without_queue(std::string_view name);
-  // For a queue that has answered that it is gone. The error waits up to a second for the catalog
-  // to agree, because the client may then declare the name with other arguments.
-  void fail_once_deleted(const std::string& name, QueueId closed);
   // These fail the request and return false if the node cannot spare the memory.
   bool keep(TransactionShare& transaction, std::size_t bytes);
   bool keep(const amqp::Table& arguments);
@@ -100,6 +97,9 @@ class ClientScope final : public Requester {
     requests().ask({number_, request_began_at_, !has_commands()}, queue, std::move(call),
                    later(std::move(then)));
   }
+  // The same, but an answer that the queue is gone waits up to a second for the catalog to agree.
+  // A client that hears it may declare the name with other arguments.
+  void ask_named(std::string name, QueueId queue, QueueCall call, ClientRequests::QueueThen then);
   // Returns nullopt unless the client may make this change; see passes().
   std::optional<PermittedCommand> permit(TopologyCommand command);
   // Calls `then` if the client may make all these changes, and asks a login backend if necessary.
@@ -120,7 +120,8 @@ class ClientScope final : public Requester {
 
  private:
   bool is_out_of_reach(const CatalogQueue& queue);
-  void await_deletion(const std::string& name, QueueId closed, Shard::Clock::time_point until);
+  void await_deletion(const std::string& name, QueueId closed, Shard::Clock::time_point until,
+                      const ClientRequests::QueueThen& then);
 
   ClientConnection& connection_;
   const ChannelNumber number_;

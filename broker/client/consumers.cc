@@ -176,10 +176,11 @@ void Consumers::ask_queue(Consumer consumer, SubscribeCall call, Subscribed then
                           std::shared_ptr<const ConsumerFacts> facts) {
   const ConsumerNumber number = consumer.number;
   const QueueId queue = consumer.queue;
+  std::string name = consumer.queue_name;
   consumer.is_asked_for = true;
   add(std::move(consumer));
-  client_.ask(
-      queue, std::move(call),
+  client_.ask_named(
+      std::move(name), queue, std::move(call),
       [this, number, then = std::move(then), facts = std::move(facts)](QueueAnswer& answer) {
         Consumer* started = find(number);
         if (started && answer.status == QueueStatus::kOk) note_beginning(*started, answer);
@@ -191,10 +192,9 @@ void Consumers::subscribed(Consumer& consumer, QueueStatus status, const Subscri
                            const std::shared_ptr<const ConsumerFacts>& facts) {
   if (status != QueueStatus::kOk) {
     const std::string name = consumer.queue_name;
-    const QueueId queue = consumer.queue;
     remove(consumer.number);
     if (status == QueueStatus::kNoLeader) return client_.fail_without_leader(name);
-    if (status != QueueStatus::kExclusiveUse) return client_.fail_once_deleted(name, queue);
+    if (status != QueueStatus::kExclusiveUse) return client_.fail_without_queue(name);
     return client_.fail(channel_error(
         ReplyCode::kAccessRefused, queue_text(name, client_.vhost_name()) + " in exclusive use"));
   }

@@ -26,13 +26,14 @@ void count_queue(ClientScope& client, const std::string& name, const ThenCounted
   if (!client.vhost().find_queue(name) && instead()) return;
   const CatalogQueue* queue = client.find_queue(name);
   if (!queue) return;
-  client.ask(queue->id, CountCall{},
-             [&client, name, id = queue->id, then, instead](QueueAnswer& answer) {
-               if (answer.status == QueueStatus::kNoLeader) return client.fail_without_leader(name);
-               if (answer.status != QueueStatus::kGone)
-                 return then({name, answer.messages, answer.consumers});
-               if (!instead()) client.fail_once_deleted(name, id);
-             });
+  client.ask_named(name, queue->id, CountCall{},
+                   [&client, name, then, instead](QueueAnswer& answer) {
+                     if (answer.status == QueueStatus::kNoLeader)
+                       return client.fail_without_leader(name);
+                     if (answer.status != QueueStatus::kGone)
+                       return then({name, answer.messages, answer.consumers});
+                     if (!instead()) client.fail_without_queue(name);
+                   });
 }
 
 // `since` is set for a declare that is tried again; see answer_redeclared().

@@ -102,6 +102,17 @@ TEST_F(Amqp10Management, AnExclusiveQueueIsSeenButNotChangedByOthers) {
   EXPECT_TRUE(becomes_true([&] { return ask(other, "GET", path).starts_with("404"); }));
 }
 
+TEST_F(Amqp10Management, AQueueThatIsReportedMissingCanBeDeclaredWithOtherFlags) {
+  Amqp10Client client(port());
+  for (int n = 0; n != 10; ++n) {
+    const std::string name = "going" + std::to_string(n), path = "/queues/" + name;
+    ASSERT_EQ(ask(client, "PUT", path, {{"auto_delete", true}}), "201");
+    Client(port()).consume(name, "c");
+    ASSERT_TRUE(becomes_true([&] { return ask(client, "GET", path).starts_with("404"); }));
+    ASSERT_EQ(ask(client, "PUT", path), "201");
+  }
+}
+
 TEST_F(Amqp10Management, RefusalsLeaveTheSessionOpen) {
   Amqp10Client client(port());
   const auto expect = [&client](const std::string& beginning, std::string_view method,

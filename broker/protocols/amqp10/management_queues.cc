@@ -117,9 +117,9 @@ void get_known_queue(const CallPtr& call, const std::string& name) {
   const CatalogQueue* queue = client.vhost().find_queue(name);
   if (!queue) return client.fail_without_queue(name);
   if (!queue->id.valid()) return client.fail_without_home(*queue);
-  client.ask(queue->id, CountCall{}, [call, name, id = queue->id](const QueueAnswer& answer) {
+  client.ask_named(name, queue->id, CountCall{}, [call, name](const QueueAnswer& answer) {
     if (answer.status == QueueStatus::kNoLeader) return call->client.fail_without_leader(name);
-    if (answer.status == QueueStatus::kGone) return call->client.fail_once_deleted(name, id);
+    if (answer.status == QueueStatus::kGone) return call->client.fail_without_queue(name);
     describe_queue(call, Status::kOk, {name, answer.messages, answer.consumers});
   });
 }
