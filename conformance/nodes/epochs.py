@@ -285,12 +285,15 @@ def late_end_of_share_before_restarts(first, second, _third):
 
 
 def end_of_share_in_power_cut(first, second, third):
-    leaver, joiner = second.connect("leaver").subscribe("$share/group/work"), first.connect("worker", **LASTING)
     pids, deletion = [node.process.pid for node in cluster.nodes], "coney::PermittedCommand::end_of_life"
     with (concurrent.futures.ThreadPoolExecutor() as pool,
           breakpoints.breakpoint_in(pids[0], deletion) as await_joiner,
           breakpoints.breakpoint_in(pids[1], deletion) as await_leaver):
         await_view(EVERY_NODE)
+        # The first client's node leads the sessions' log. After an election, the joiner's node might only doubt the
+        # leaver's mark, and delete nothing.
+        joiner = first.connect("worker", **LASTING)
+        leaver = second.connect("leaver").subscribe("$share/group/work")
         leaver.drop()
         await_leaver()
         pool.submit(joiner.subscribe, "$share/group/work")
