@@ -75,9 +75,16 @@ void Node::read_log(std::string_view line) {
   if (line.find("but the inventory lists") != std::string_view::npos)
     has_reported_incomplete_file_ = true;
   if (line.find("lost its majority for good") != std::string_view::npos) has_taken_over_ = true;
-  if (line.find("copies its missing messages") != std::string_view::npos) last_copy_ = line;
+  if (line.find("copies its missing messages") != std::string_view::npos)
+    begun_copies_.emplace_back(now(), line);
   if (line.find("is reached through") != std::string_view::npos) has_used_detour_ = true;
   if (line.find("restart the node when") != std::string_view::npos) asks_for_restart_ = true;
+}
+
+bool Node::has_begun_copy(const std::string& queue, Time since) const {
+  return std::ranges::any_of(begun_copies_, [&](const auto& copy) {
+    return copy.first >= since && copy.second.contains(queue);
+  });
 }
 
 int Node::main() {
@@ -123,7 +130,7 @@ void Node::start() {
 }
 
 void Node::went_down() {
-  last_copy_.clear();
+  begun_copies_.clear();
   is_wanted_ = false;
   if (std::exchange(process_, nullptr)) down_since_ = now();
 }

@@ -86,8 +86,8 @@ class Node {
   bool has_reported_incomplete_file() const { return has_reported_incomplete_file_; }
   // Its log has said that a queue continues without its majority.
   bool has_taken_over() const { return has_taken_over_; }
-  // The latest line of this run's log which says that a replica begins a copy.
-  const std::string& last_copy() const { return last_copy_; }
+  // This run's log has said since then that its replica of the queue begins a copy.
+  bool has_begun_copy(const std::string& queue, Time since = {}) const;
   // In this run it has reached a node by way of another one.
   bool has_used_detour() const { return has_used_detour_; }
   // The log of this run has asked for a restart.
@@ -132,8 +132,8 @@ class Node {
 
   const std::string name_;
   std::string configuration_;
-  std::string last_copy_;
-  std::string definitions_;  // of the file /definitions.json
+  std::vector<std::pair<Time, std::string>> begun_copies_;  // Lines of the log.
+  std::string definitions_;                                 // of the file /definitions.json
   const StorageOptions storage_;
   os::Machine& machine_;
   os::Process* process_ = nullptr;

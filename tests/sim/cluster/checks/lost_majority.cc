@@ -54,7 +54,7 @@ void publish_doomed(World& world, Node& node, Queue& queue, int count, std::size
 
 // The copy is probably unfinished when this returns.
 void await_copy(Dice& dice, const Node& node, const Queue& queue) {
-  becomes_true(20s, [&] { return node.last_copy().find(queue.name) != std::string::npos; }, 1ms);
+  becomes_true(20s, [&] { return node.has_begun_copy(queue.name); }, 1ms);
   sleep(os::draw(dice, 0ms, 30ms));
 }
 
@@ -86,7 +86,7 @@ void begin_to_grow(World& world, Dice& dice, const Cast& cast, Queue& queue) {
   await_copy(dice, cast.bystander, queue);
 }
 
-void lose_victims(Dice& dice, const Cast& cast, std::optional<Cuts>& cuts) {
+void lose_victims(const Cast& cast, std::optional<Cuts>& cuts) {
   for (Node* node : cast.victims) {
     note("{} goes for good", node->name());
     node->cut_power();
@@ -94,6 +94,9 @@ void lose_victims(Dice& dice, const Cast& cast, std::optional<Cuts>& cuts) {
   }
   cuts.reset();
   sleep(5s);
+}
+
+void forget_or_replace_victims(Dice& dice, const Cast& cast) {
   std::vector<Node*> returning;
   for (Node* node : cast.victims) {
     if (dice.one_in(2)) {
@@ -126,6 +129,7 @@ void outlast(World& world, Dice& dice, const Cast& cast, Queue& queue, Client& c
   };
   has_reader ? sleep(1s) : subscribe();  // The reader subscribes meanwhile.
   std::optional<Cuts> cuts(std::in_place);
+  const Time began = now();
   const bool grows = !queue.is_stream() && dice.one_in(3);
   if (grows) {
     begin_to_grow(world, dice, cast, queue);
@@ -135,10 +139,14 @@ void outlast(World& world, Dice& dice, const Cast& cast, Queue& queue, Client& c
     cuts->cut_both_ways(cast.survivor, *cast.victims.front());
     publish_doomed(world, cast.bystander, queue, pick(dice, {1, 5, 600}), 100);
   }
-  lose_victims(dice, cast, cuts);
+  lose_victims(cast, cuts);
+  const bool fell_behind = grows && cast.survivor.has_begun_copy(queue.name, began);
+  forget_or_replace_victims(dice, cast);
   client.serve(now() + os::draw(dice, 0s, 5s));
   const bool restarts = dice.one_in(3);
   if (restarts) {
+    // A replica that has a snapshot, but no part of its copy, starts again without messages.
+    if (fell_behind) queue.purged_at = began;
     note("cuts the power of {} for a moment", cast.survivor.name());
     cast.survivor.cut_power();
     cast.survivor.start();
