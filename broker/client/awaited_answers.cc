@@ -20,7 +20,9 @@ void AwaitedAnswers::add(Request request, bool is_slow) {
 
 AwaitedAnswers::Then AwaitedAnswers::take(ChannelNumber channel, QueueId queue) {
   for (auto [at, end] = suspended_.equal_range(channel); at != end; ++at) {
-    if (at->second.queue == queue) return std::move(suspended_.extract(at).mapped().then);
+    if (at->second.queue != queue) continue;
+    released_.insert(channel);
+    return std::move(suspended_.extract(at).mapped().then);
   }
   const auto found = std::ranges::find_if(blocking_, [&](const Request& request) {
     return request.channel == channel && request.queue == queue;
@@ -29,6 +31,11 @@ AwaitedAnswers::Then AwaitedAnswers::take(ChannelNumber channel, QueueId queue) 
   Then then = std::move(found->then);
   blocking_.erase(found);
   return then;
+}
+
+std::optional<ChannelNumber> AwaitedAnswers::first_released() const {
+  if (released_.empty()) return std::nullopt;
+  return *released_.begin();
 }
 
 bool AwaitedAnswers::tick() {
@@ -45,7 +52,10 @@ bool AwaitedAnswers::tick() {
 }
 
 void AwaitedAnswers::block_until_tick() {
-  for (auto& [channel, request] : suspended_) blocking_.push_back(std::move(request));
+  for (auto& [channel, request] : suspended_) {
+    released_.insert(channel);
+    blocking_.push_back(std::move(request));
+  }
   suspended_.clear();
 }
 

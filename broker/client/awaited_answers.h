@@ -6,6 +6,8 @@
 
 #include <functional>
 #include <map>
+#include <optional>
+#include <set>
 #include <vector>
 
 #include "broker/base/ids.h"
@@ -33,6 +35,10 @@ class AwaitedAnswers {
   bool blocks_connection() const { return !blocking_.empty(); }
   bool has_suspended() const { return !suspended_.empty(); }
   bool is_suspended(ChannelNumber channel) const { return suspended_.contains(channel); }
+  // The lowest channel whose suspension has ended since forget_released() was called for it. The
+  // channel may be suspended again by now.
+  std::optional<ChannelNumber> first_released() const;
+  void forget_released(ChannelNumber channel) { released_.erase(channel); }
 
   // Suspends the channels that have waited since the last tick, and returns whether there were any.
   bool tick();
@@ -44,6 +50,7 @@ class AwaitedAnswers {
  private:
   std::vector<Request> blocking_;
   std::multimap<ChannelNumber, Request> suspended_;
+  std::set<ChannelNumber> released_;
   bool may_suspend_ = true;
 };
 

@@ -14,29 +14,26 @@ std::size_t memory_for(std::string_view payload) {
 }  // namespace
 
 bool HeldFrames::hold(const amqp::Frame& frame, AwaitedAnswers& awaited) {
+  assert(frame.channel == 0 || awaited.is_suspended(frame.channel));  // Or resume() would miss it.
   if (frame.channel != 0 && push_back(frame)) return true;
   awaited.block_until_tick();
   return false;
 }
 
-void HeldFrames::resume(const AwaitedAnswers& awaited, const std::function<bool()>& may_parse,
+void HeldFrames::resume(AwaitedAnswers& awaited, const std::function<bool()>& may_parse,
                         const std::function<bool(const amqp::Frame&)>& take) {
-  for (const ChannelNumber channel : channels()) {
-    while (may_parse() && !awaited.is_suspended(channel)) {
-      std::optional<Frame> frame = pop_front(channel);
-      if (!frame) break;
-      if (take({frame->type, channel, frame->payload})) continue;
+  while (may_parse()) {
+    const std::optional<ChannelNumber> channel = awaited.first_released();
+    if (!channel) return;
+    std::optional<Frame> frame;
+    if (!awaited.is_suspended(*channel)) frame = pop_front(*channel);
+    if (!frame) {
+      awaited.forget_released(*channel);
+    } else if (!take({frame->type, *channel, frame->payload})) {
       assert(!may_parse());
-      push_front(channel, std::move(*frame));
+      push_front(*channel, std::move(*frame));
     }
   }
-}
-
-std::vector<ChannelNumber> HeldFrames::channels() const {
-  std::vector<ChannelNumber> numbers;
-  numbers.reserve(frames_.size());
-  for (const auto& [channel, frames] : frames_) numbers.push_back(channel);
-  return numbers;
 }
 
 bool HeldFrames::push_back(const amqp::Frame& frame) {

@@ -9,7 +9,6 @@
 #include <map>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "amqp/frame.h"
 #include "broker/base/ids.h"
@@ -33,8 +32,8 @@ class HeldFrames {
   bool hold(const amqp::Frame& frame, AwaitedAnswers& awaited);
   // Gives `take` the frames of the channels that are no longer suspended, while `may_parse`. So
   // no later frame overtakes them. `take` returns false if it has stopped parsing and wants the
-  // frame again, and it may drop all held frames.
-  void resume(const AwaitedAnswers& awaited, const std::function<bool()>& may_parse,
+  // frame again, and it may drop all held frames. Channels that still wait cost no time.
+  void resume(AwaitedAnswers& awaited, const std::function<bool()>& may_parse,
               const std::function<bool(const amqp::Frame&)>& take);
 
   // Copies the frame. Returns false if there is no room for it.
@@ -42,7 +41,6 @@ class HeldFrames {
   std::optional<Frame> pop_front(ChannelNumber channel);
 
  private:
-  std::vector<ChannelNumber> channels() const;
   // Undoes pop_front().
   void push_front(ChannelNumber channel, Frame frame);
 

@@ -5,6 +5,21 @@
 namespace coney {
 namespace {
 
+void suspend(AwaitedAnswers& awaited, ChannelNumber channel) {
+  awaited.add({.then = [](QueueAnswer&) {}, .channel = channel, .may_suspend = true}, true);
+}
+
+std::string resume_all(HeldFrames& held, AwaitedAnswers& awaited) {
+  std::string taken;
+  held.resume(
+      awaited, [] { return true; },
+      [&](const amqp::Frame& frame) {
+        taken += frame.payload;
+        return true;
+      });
+  return taken;
+}
+
 TEST(HeldFrames, EmptyFramesCountAgainstTheLimitUntilTheyAreTaken) {
   HeldFrames held;
   for (std::size_t n = 0; held.push_back({3, 1, {}}); ++n) {
@@ -18,7 +33,9 @@ TEST(HeldFrames, EmptyFramesCountAgainstTheLimitUntilTheyAreTaken) {
 TEST(HeldFrames, ResumeInOrderAndKeepTheFrameThatWasPutOff) {
   HeldFrames held;
   AwaitedAnswers awaited;
+  suspend(awaited, 7);
   for (const char* payload : {"a", "b", "c"}) ASSERT_TRUE(held.hold({1, 7, payload}, awaited));
+  ASSERT_TRUE(awaited.take(7, {}));
   std::string offered;
   bool may_parse = true;
   const auto resume = [&](std::string_view put_off) {
@@ -40,22 +57,46 @@ TEST(HeldFrames, ResumeInOrderAndKeepTheFrameThatWasPutOff) {
 TEST(HeldFrames, WaitForTheirChannelAndLeaveFramesOfTheConnectionToIt) {
   HeldFrames held;
   AwaitedAnswers awaited;
-  awaited.add({.then = [](QueueAnswer&) {}, .channel = 1, .may_suspend = true});
-  awaited.tick();
-  awaited.tick();
+  suspend(awaited, 1);
+  suspend(awaited, 2);
   ASSERT_TRUE(held.hold({1, 1, "suspended"}, awaited));
   ASSERT_TRUE(held.hold({1, 2, "free"}, awaited));
-  std::string taken;
-  held.resume(
-      awaited, [] { return true; },
-      [&](const amqp::Frame& frame) {
-        taken += frame.payload;
-        return true;
-      });
-  EXPECT_EQ(taken, "free");
+  ASSERT_TRUE(awaited.take(2, {}));
+  EXPECT_EQ(resume_all(held, awaited), "free");
   EXPECT_FALSE(awaited.blocks_connection());
   EXPECT_FALSE(held.hold({1, 0, "close"}, awaited));
   EXPECT_TRUE(awaited.blocks_connection());
+  ASSERT_TRUE(awaited.take(1, {}));
+  EXPECT_EQ(resume_all(held, awaited), "suspended");
+}
+
+TEST(HeldFrames, WaitOnWhenAnAnswerSuspendsTheirChannelAgain) {
+  HeldFrames held;
+  AwaitedAnswers awaited;
+  suspend(awaited, 1);
+  ASSERT_TRUE(held.hold({1, 1, "a"}, awaited));
+  ASSERT_TRUE(awaited.take(1, {}));
+  suspend(awaited, 1);
+  EXPECT_EQ(resume_all(held, awaited), "");
+  ASSERT_TRUE(awaited.take(1, {}));
+  EXPECT_EQ(resume_all(held, awaited), "a");
+}
+
+TEST(HeldFrames, AnAnswerCostsNoStepsForTheChannelsThatStillWait) {
+  constexpr ChannelNumber kChannels = 2000;
+  HeldFrames held;
+  AwaitedAnswers awaited;
+  for (ChannelNumber channel = 1; channel <= kChannels; ++channel) {
+    suspend(awaited, channel);
+    ASSERT_TRUE(held.hold({1, channel, "a"}, awaited));
+  }
+  for (ChannelNumber channel = 1; channel <= kChannels; ++channel) {
+    ASSERT_TRUE(awaited.take(channel, {}));
+    int steps = 0;
+    held.resume(awaited, [&] { return ++steps != 0; }, [](const amqp::Frame&) { return true; });
+    ASSERT_LT(steps, 10);
+  }
+  EXPECT_TRUE(held.empty());
 }
 
 }  // namespace
