@@ -2,6 +2,7 @@
 
 # A phase's sources are all files but the manual. These are the files that it does not read either.
 unread_by() { # unread_by PHASE
+  [[ $1 =~ ^(format|lint|lint-all|types|layers|optimised|pods)$ ]] || echo 'tests/bench/*.py'
   case $1 in
     format | lint | lint-all | types | layers) ;;
     build* | release | unit | integration | simulator* | asan | tsan | fuzz) echo conformance mgmt-ui/web/test ;;

@@ -21,6 +21,8 @@ from scenarios import CONFIRMS, PERSISTENT, SCENARIOS, Scenario, application
 from storage_broker import BIN, StorageBroker, bench
 from stream_clients import Stream
 
+from conformance.broker import binary
+
 BENCH = BIN / "coney-bench"
 FURTHER = [application("default exchange", ["--exchange", "default"], PERSISTENT, CONFIRMS),
            application("direct exchange", ["--exchange", "direct", "--auto-ack"]),
@@ -34,8 +36,8 @@ def stop(broker: WholeConey | StorageBroker) -> None:
         raise BrokerFailed("\n".join(complaints[:10]))
 
 
-def queues(program: pathlib.Path) -> None:
-    coney = WholeConey(program, listeners=["stomp"])
+def queues() -> None:
+    coney = WholeConey(binary(), listeners=["stomp"])
 
     def run(load: Scenario, protocol: str) -> None:
         # Identical messages are so fast that they would outweigh the traffic of applications.
@@ -53,8 +55,8 @@ def queues(program: pathlib.Path) -> None:
         stop(coney)
 
 
-def backlog(program: pathlib.Path) -> None:
-    coney, options = StorageBroker(program), argparse.Namespace(bench=BENCH)
+def backlog() -> None:
+    coney, options = StorageBroker(binary()), argparse.Namespace(bench=BENCH)
     deep = ("throughput", "--queue=deep", "--messages=200000")
     try:
         bench(options, coney, *deep, "--consumers=0", *PERSISTENT, *CONFIRMS)
@@ -66,8 +68,7 @@ def backlog(program: pathlib.Path) -> None:
         stop(coney)
 
 
-def mqtt(program: pathlib.Path) -> None:
-    os.environ["CONEY_BINARY"] = str(program)
+def mqtt() -> None:
     options = argparse.Namespace(generator=BIN / "coney-mqtt-bench", in_flight=20, parallel=100, perf=None)
     for load, words in mqtt_loads.LOADS.items():
         mqtt_loads.run(options, "coney", load, "throughput", *words, "--time=0.5")
@@ -75,9 +76,9 @@ def mqtt(program: pathlib.Path) -> None:
         mqtt_loads.run(options, broker, mqtt_loads.CROWD, mqtt_loads.CROWD, "--clients=3000")
 
 
-def streams(program: pathlib.Path) -> None:
+def streams() -> None:
     for size in (1, 3):
-        with stream_brokers.coney(program, size, []) as nodes:
+        with stream_brokers.coney(binary(), size, []) as nodes:
             stream = Stream(BIN / "coney-stream-bench", nodes)
             stream.await_product()
             for body in (100, 1024):
@@ -89,12 +90,13 @@ def streams(program: pathlib.Path) -> None:
 def main() -> None:
     if len(sys.argv) != 2:
         sys.exit(__doc__)
+    os.environ["CONEY_BINARY"] = str(pathlib.Path(sys.argv[1]).resolve())  # No other broker need be built.
     _, most_files = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (most_files, most_files))
     for part in (queues, backlog, mqtt, streams):
         print(f"training: {part.__name__}", flush=True)
         try:
-            part(pathlib.Path(sys.argv[1]).resolve())
+            part()
         except BrokerFailed as failure:
             sys.exit(f"training: {failure}")
 
