@@ -109,6 +109,7 @@ class Replay:
                 and "consumers" in show("/api/queues/golden/gq.idle")
                 and "message_stats" in show("/api/vhosts/golden")
                 and "messages" in show("/api/vhosts/%2F")
+                and "message_stats" in show("/api/channels/{pubconn}%20(1)")
                 and "ack" in show("/api/overview").get("message_stats", {}))
 
     def close(self):

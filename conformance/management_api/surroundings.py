@@ -41,12 +41,17 @@ def write_definitions(path):
     path.write_text(json.dumps(wanted))
 
 
+def _name_of(connection: Connection) -> str:
+    """The name under which the broker lists the connection."""
+    return "%s:%d -> %s:%d" % (*connection.socket.getsockname()[:2], *connection.socket.getpeername()[:2])
+
+
 class Client:
     """One AMQP connection that answers and publishes in the background until it is closed."""
 
-    def __init__(self, port, name, user="guest", channels=1):
-        self._connection = Connection("127.0.0.1", port)
-        self.name = None
+    def __init__(self, connection, name, user="guest", channels=1):
+        self._connection = connection
+        self.name = _name_of(connection)
         self._send_raw(codec.PROTOCOL_HEADER)
         self._await("connection.start")
         self._send(0, "connection.start-ok", {
@@ -57,8 +62,6 @@ class Client:
         self.call(0, "connection.open", {"virtual_host": "golden"})
         for channel in range(1, channels + 1):
             self.call(channel, "channel.open")
-        own = "%s:%d" % self._connection.socket.getsockname()[:2]
-        self.name = f"{own} -> 127.0.0.1:{port}"
 
     def _send_raw(self, octets):
         self._connection.send(octets)
@@ -108,10 +111,13 @@ class Traffic:
     """A publisher, a consumer, a connection of the user mgr and one that a request will close."""
 
     def __init__(self, port):
-        self.publisher = Client(port, "golden publisher")
-        self.manager = Client(port, "golden manager", user="mgr")
-        self.victim = Client(port, "golden victim")
-        self.consumer = Client(port, "golden consumer", channels=3)
+        # The recorded lists are sorted by name and start with the publisher. A name has the client's port,
+        # and the kernel gives out ports in no fixed order.
+        connections = sorted((Connection("127.0.0.1", port) for _ in range(4)), key=_name_of)
+        self.publisher = Client(connections[0], "golden publisher")
+        self.manager = Client(connections[1], "golden manager", user="mgr")
+        self.victim = Client(connections[2], "golden victim")
+        self.consumer = Client(connections[3], "golden consumer", channels=3)
         self._set_up()
         self._stop = threading.Event()
         self._thread = threading.Thread(target=self._run, daemon=True)
