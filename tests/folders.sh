@@ -20,6 +20,7 @@ also_read_by() { # also_read_by PHASE
   case $1 in
     unit | asan | tsan) echo docs/configuration.md conformance/replay/golden ;;
     layers) echo docs/limits.md ;;
+    peers) echo tests/bench/rabbitmq4.py ;;
     pods) echo docs '*.md' ;;
   esac
 }
