@@ -1,4 +1,4 @@
-# Makes test-unit print a line of TAP for each test.
+# Makes test-unit print a line of TAP for each test, and end the threads that a test leaves behind.
 
 require 'test/unit'
 
@@ -11,4 +11,15 @@ module PrintsTap
   end
 end
 
-Test::Unit::TestCase.prepend(PrintsTap)
+# Some tests leave threads that read their connection. When the broker closes it after the teardown's DISCONNECT,
+# such a thread closes the socket, and the teardown fails if it has not yet returned from its write.
+module EndsThreads
+  def run_test
+    before = Thread.list
+    super
+  ensure
+    (Thread.list - before).each(&:kill).each(&:join)
+  end
+end
+
+Test::Unit::TestCase.prepend(PrintsTap, EndsThreads)
